@@ -4,6 +4,7 @@ pub use crate::{
     admission::{Account, Admission, Class},
     errors::ApiResult,
     pipeline::{
+        erased::reply_of,
         frame::Frame,
         stream::AnswerStream,
         unary::{Operate, Origin},

@@ -2,27 +2,8 @@
 
 use std::io;
 
-use alert_core::pb::{
-    access_service_server::AccessServiceServer, agreement_service_server::AgreementServiceServer,
-    alert_service_server::AlertServiceServer, audit_lookup_service_server::AuditLookupServiceServer,
-    audit_query_service_server::AuditQueryServiceServer, audit_service_server::AuditServiceServer,
-    change_service_server::ChangeServiceServer, cluster_service_server::ClusterServiceServer,
-    decision_service_server::DecisionServiceServer, exchange_service_server::ExchangeServiceServer,
-    feed_service_server::FeedServiceServer, follow_service_server::FollowServiceServer,
-    hit_service_server::HitServiceServer, inbox_service_server::InboxServiceServer,
-    maintenance_service_server::MaintenanceServiceServer, multiplex_service_server::MultiplexServiceServer,
-    quota_service_server::QuotaServiceServer, recovery_service_server::RecoveryServiceServer,
-    rule_service_server::RuleServiceServer, search_service_server::SearchServiceServer,
-    sharing_service_server::SharingServiceServer, shutdown_service_server::ShutdownServiceServer,
-    source_gap_service_server::SourceGapServiceServer, source_service_server::SourceServiceServer,
-    statistics_service_server::StatisticsServiceServer, subject_access_service_server::SubjectAccessServiceServer,
-    topology_service_server::TopologyServiceServer, trust_service_server::TrustServiceServer,
-    upgrade_service_server::UpgradeServiceServer,
-};
-use alert_runtime::{
-    limits::{CALL_FRAME_BYTES_MAX, MESSAGE_BYTES_MAX},
-    seam::Listener,
-};
+use alert_core::pb::multiplex_service_server::MultiplexServiceServer;
+use alert_runtime::{backend::BoxFuture, limits::CALL_FRAME_BYTES_MAX, seam::Listener};
 use tokio::sync::watch;
 use tonic::service::Routes;
 use tonic_health::{ServingStatus, server::HealthReporter};
@@ -30,37 +11,13 @@ use tonic_health::{ServingStatus, server::HealthReporter};
 use super::{
     admission::request_memory::RequestMemory,
     error_format::ErrorFormat,
+    grpc::Methods,
     pipeline::unary::Api,
     port::{self, Protocol},
 };
 
 /// Services whose health is reported by name, beside the node's own (the empty name).
 const REPORTED: [&str; 2] = ["alertstore.v1.SearchService", "alertstore.v1.AlertService"];
-
-macro_rules! services {
-    ($api:ident: $($server:ident)*) => {
-        Routes::default()$(
-            .add_service(
-                $server::new($api.clone())
-                    .max_decoding_message_size(MESSAGE_BYTES_MAX)
-                    .max_encoding_message_size(MESSAGE_BYTES_MAX),
-            )
-        )*
-    };
-}
-
-fn services(api: &Api) -> Routes {
-    services! { api:
-        AlertServiceServer SearchServiceServer FeedServiceServer HitServiceServer AgreementServiceServer
-        RuleServiceServer AuditServiceServer StatisticsServiceServer TopologyServiceServer ClusterServiceServer
-        ChangeServiceServer
-        SourceGapServiceServer QuotaServiceServer FollowServiceServer DecisionServiceServer InboxServiceServer
-        SharingServiceServer
-        SourceServiceServer MaintenanceServiceServer UpgradeServiceServer RecoveryServiceServer ExchangeServiceServer
-        AuditLookupServiceServer AccessServiceServer
-        AuditQueryServiceServer SubjectAccessServiceServer TrustServiceServer ShutdownServiceServer
-    }
-}
 
 /// Serves until `shutdown`, then lets the calls under way end, for a limited time. The gRPC health service
 /// follows `ready`.
@@ -70,19 +27,36 @@ pub async fn serve(
     ready: watch::Receiver<bool>,
     shutdown: impl Future<Output = ()> + Send,
 ) -> io::Result<()> {
+    boxed(api, listener, ready, Box::pin(shutdown)).await
+}
+
+/// The crate that polls an unboxed future compiles it, and all that it calls.
+fn boxed<'a>(
+    api: Api,
+    listener: Box<dyn Listener>,
+    ready: watch::Receiver<bool>,
+    shutdown: BoxFuture<'a, ()>,
+) -> BoxFuture<'a, io::Result<()>> {
+    Box::pin(run(api, listener, ready, shutdown))
+}
+
+async fn run(
+    api: Api,
+    listener: Box<dyn Listener>,
+    ready: watch::Receiver<bool>,
+    shutdown: BoxFuture<'_, ()>,
+) -> io::Result<()> {
     let (reporter, health) = tonic_health::server::health_reporter();
     let ready_now = *ready.borrow();
     report_health(&reporter, ready_now).await;
 
-    let routes = services(&api);
     let multiplex = MultiplexServiceServer::new(api.clone()).max_decoding_message_size(CALL_FRAME_BYTES_MAX);
-    let routes = routes.add_service(multiplex);
-    let routes = routes
+    let others = Routes::new(multiplex)
         .add_service(health)
         .add_service(reflection().build_v1().expect(DESCRIPTORS_DECODE))
         .add_service(reflection().build_v1alpha().expect(DESCRIPTORS_DECODE));
 
-    let service = ErrorFormat(RequestMemory(api.clone(), routes.prepare()));
+    let service = ErrorFormat(RequestMemory(api.clone(), Methods { api: api.clone(), others: others.prepare() }));
     let stop = async {
         tokio::select! {
             biased;

@@ -85,6 +85,11 @@ impl RaftNetworkFactory<TypeConfig> for Network {
 }
 
 impl Network {
+    #[doc(hidden)]
+    pub fn new(own_id: NodeId, peers: Peers, clocks: Arc<VoterClocks>, snapshots: SnapshotSender) -> Self {
+        Self { own_id, peers, clocks, snapshots }
+    }
+
     fn handle(&self, target: NodeId, node: &Node, traffic: Traffic) -> PeerHandle {
         self.peers.ensure(target, node);
         PeerHandle { network: self.clone(), target, traffic, heartbeats: JoinSet::new() }

@@ -13,7 +13,7 @@ use tokio::time::timeout;
 use crate::{
     api::{self, Api, ApiOptions, ApiParts, Callers, TokenSealer},
     audit::{self, AuditLog, AuditOptions},
-    backend::{AuditBackend, Store},
+    backend::{AuditBackend, BoxFuture, Store},
     cluster::{self, Admin},
     health::{Condition, Effect, Phase},
     jobs, monitor,
@@ -93,7 +93,12 @@ impl Assembly {
     }
 
     /// [`Self::open`] with a disk reserve, and with the optional parts.
-    pub async fn open_with(blueprint: Blueprint, extras: Extras) -> Result<Self, AssemblyError> {
+    pub fn open_with(blueprint: Blueprint, extras: Extras) -> BoxFuture<'static, Result<Self, AssemblyError>> {
+        // Boxed, or the simulator, the test kit and the tests would each compile the node's tasks again.
+        Box::pin(Self::assemble(blueprint, extras))
+    }
+
+    async fn assemble(blueprint: Blueprint, extras: Extras) -> Result<Self, AssemblyError> {
         let Blueprint { host, engines, directories, audit, raft, connector, sealer, options } = blueprint;
         let (health, disks) =
             (raft.health.clone(), Disks { data: directories.clone(), audit: audit.directory.clone() });

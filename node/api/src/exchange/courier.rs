@@ -138,7 +138,7 @@ impl Courier {
         self.check_agreement(&self.here().await?)?;
         let mut named = message.clone();
         named.name_source(&self.source.name);
-        let asked = named.for_audit().unwrap_or_else(|| named.encode_to_vec());
+        let asked = named.for_audit().unwrap_or_else(|| named.encoded());
         let to = pb::AuditDisclosure { alert_id: self.source.name.clone(), version: 0, what: "query".into() };
         let entry = self.entry(&self.here().await?, M::OPERATION, context.clone(), asked, vec![to]);
         self.api.audit_sink().record(entry).await.map_err(local)?;

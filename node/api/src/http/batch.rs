@@ -21,8 +21,8 @@ use tokio::{
 use tokio_util::task::AbortOnDropHandle;
 use tonic::body::Body;
 
-use super::{failure::Failure, routes::Messages, transcode::Transcoder};
-use crate::errors::ApiError;
+use super::{failure::Failure, transcode::Transcoder};
+use crate::{errors::ApiError, methods::Messages};
 
 /// The keys of an encoded `SearchBatchRequest`. They must be unique, or one result could stand in for another.
 pub fn keys(request: Bytes) -> Result<BTreeSet<String>, Failure> {

@@ -1,122 +1,72 @@
 //! The table of HTTP paths. The router and the OpenAPI file are both built from it.
 
-use alert_core::pb::{
-    self, agreement_service_server::AgreementService, alert_service_server::AlertService,
-    change_service_server::ChangeService, cluster_service_server::ClusterService,
-    decision_service_server::DecisionService, exchange_service_server::ExchangeService,
-    feed_service_server::FeedService, hit_service_server::HitService, inbox_service_server::InboxService,
-    rule_service_server::RuleService, search_service_server::SearchService, sharing_service_server::SharingService,
-    source_service_server::SourceService,
-};
-use alert_runtime::backend::BoxFuture;
-use bytes::Bytes;
-use futures::{StreamExt, TryStreamExt, future::ok, stream::once};
 use prost_reflect::MethodDescriptor;
-use tonic::{Request, Response, Status};
 
 use super::json::CONTRACT;
 use crate::{
-    pipeline::{stream::AnswerStream, unary::Api},
+    methods::{self, Handler},
     request::{
         operations as op,
         operations::{Kind, Operation},
     },
 };
 
-/// The encoded response messages of a call.
-pub type Messages = AnswerStream<Vec<u8>>;
-type Reply<'a> = BoxFuture<'a, Result<Response<Messages>, Status>>;
-
 /// A path that takes POST requests, and the gRPC method that serves it.
 pub struct Route {
     pub path: &'static str,
     pub operation: &'static Operation,
-    pub call: fn(&Api, Request<()>, Bytes) -> Reply<'_>,
-}
-
-macro_rules! route {
-    ($path:literal, $operation:ident, $method:expr) => {
-        route!($path, $operation, $method, unary)
-    };
-    ($path:literal, $operation:ident, $method:expr, $encode:ident) => {
-        Route {
-            path: $path,
-            operation: &op::$operation,
-            call: |api, request, message| {
-                Box::pin(async move {
-                    let call = alert_proto::decode(message).map(|message| $method(api, request.map(|()| message)))?;
-                    Ok(call.await?.map($encode))
-                })
-            },
-        }
-    };
-}
-
-fn unary(message: impl prost::Message + 'static) -> Messages {
-    once(ok(alert_proto::encode(&message))).boxed()
-}
-
-fn streamed(messages: AnswerStream<impl prost::Message + 'static>) -> Messages {
-    messages.map_ok(|message| alert_proto::encode(&message)).boxed()
-}
-
-async fn batch(
-    api: &Api,
-    request: Request<pb::SearchBatchRequest>,
-) -> Result<Response<AnswerStream<pb::SearchBatchResponse>>, Status> {
-    api.batch_stream(request.map(|message| once(ok(message)))).await
 }
 
 /// Every route. An export and a watch return the first message of their stream, which says where to continue.
 pub static ROUTES: &[Route] = &[
-    route!("/v1/search", SEARCH, SearchService::search),
-    route!("/v1/search/batch", SEARCH_BATCH, batch, streamed),
-    route!("/v1/alerts/get", GET, AlertService::get),
-    route!("/v1/alerts/list", LIST, AlertService::list),
-    route!("/v1/alerts/history", HISTORY, AlertService::history),
-    route!("/v1/alerts/due-for-review", DUE_FOR_REVIEW, AlertService::due_for_review),
-    route!("/v1/alerts/validate", VALIDATE, AlertService::validate),
-    route!("/v1/alerts/check-duplicates", CHECK_DUPLICATES, AlertService::check_duplicates),
-    route!("/v1/alerts/create", CREATE, AlertService::create),
-    route!("/v1/alerts/update", UPDATE, AlertService::update),
-    route!("/v1/alerts/submit", SUBMIT, AlertService::submit),
-    route!("/v1/alerts/approve", APPROVE, AlertService::approve),
-    route!("/v1/alerts/reject", REJECT, AlertService::reject),
-    route!("/v1/alerts/extend", EXTEND, AlertService::extend),
-    route!("/v1/alerts/restrict", RESTRICT, AlertService::restrict),
-    route!("/v1/alerts/lift-restriction", LIFT_RESTRICTION, AlertService::lift_restriction),
-    route!("/v1/alerts/cancel", CANCEL, AlertService::cancel),
-    route!("/v1/alerts/erase", ERASE, AlertService::erase),
-    route!("/v1/alerts/withdraw-consent", WITHDRAW_CONSENT, AlertService::withdraw_consent),
-    route!("/v1/alerts/link", LINK, AlertService::link),
-    route!("/v1/alerts/unlink", UNLINK, AlertService::unlink),
-    route!("/v1/alerts/transfer-owner", TRANSFER_OWNER, AlertService::transfer_owner),
-    route!("/v1/hits/report", REPORT_HIT, HitService::report),
-    route!("/v1/hits/answer", ANSWER_HIT, HitService::answer),
-    route!("/v1/hits/converse", CONVERSE, HitService::converse),
-    route!("/v1/hits/get", GET_HIT, HitService::get),
-    route!("/v1/hits/list", LIST_HITS, HitService::list),
-    route!("/v1/hits/changes", LIST_HIT_CHANGES, ExchangeService::list_hit_changes),
-    route!("/v1/hits/inbox", GET_INBOX, InboxService::get),
-    route!("/v1/sharing/recipients", LIST_RECIPIENTS, SharingService::list_recipients),
-    route!("/v1/sharing/comparisons", LIST_COMPARISONS, SharingService::list_comparisons),
-    route!("/v1/changes/preview-alerts", PREVIEW_ALERTS, ChangeService::preview_alerts),
-    route!("/v1/changes/runs", LIST_RUNS, ChangeService::list_runs),
-    route!("/v1/changes/preview-undo", PREVIEW_UNDO, ChangeService::preview_undo),
-    route!("/v1/changes/undo", UNDO, ChangeService::undo),
-    route!("/v1/decisions/list", LIST_DECISION_REVIEWS, DecisionService::list_reviews),
-    route!("/v1/decisions/close", CLOSE_DECISION_REVIEW, DecisionService::close_review),
-    route!("/v1/alerts/export", EXPORT, AlertService::export, streamed),
-    route!("/v1/feed/watch", WATCH, FeedService::watch, streamed),
-    route!("/v1/feed/acknowledge", ACKNOWLEDGE, FeedService::acknowledge),
-    route!("/v1/copies/register", REGISTER_COPY, ExchangeService::register_copy),
-    route!("/v1/copies/terms", GET_TERMS, ExchangeService::get_terms),
-    route!("/v1/copies/erasures", LIST_ERASURES, ExchangeService::list_erasures),
-    route!("/v1/copies/purge-order", GET_PURGE_ORDER, AgreementService::get_purge_order),
-    route!("/v1/copies/confirm-purge", CONFIRM_COPY_PURGE, ExchangeService::confirm_copy_purge),
-    route!("/v1/rules/get", GET_RULES, RuleService::get),
-    route!("/v1/sources/list", LIST_SOURCES, SourceService::list),
-    route!("/v1/status", CLUSTER_STATUS, ClusterService::status),
+    Route { path: "/v1/search", operation: &op::SEARCH },
+    Route { path: "/v1/search/batch", operation: &op::SEARCH_BATCH },
+    Route { path: "/v1/alerts/get", operation: &op::GET },
+    Route { path: "/v1/alerts/list", operation: &op::LIST },
+    Route { path: "/v1/alerts/history", operation: &op::HISTORY },
+    Route { path: "/v1/alerts/due-for-review", operation: &op::DUE_FOR_REVIEW },
+    Route { path: "/v1/alerts/validate", operation: &op::VALIDATE },
+    Route { path: "/v1/alerts/check-duplicates", operation: &op::CHECK_DUPLICATES },
+    Route { path: "/v1/alerts/create", operation: &op::CREATE },
+    Route { path: "/v1/alerts/update", operation: &op::UPDATE },
+    Route { path: "/v1/alerts/submit", operation: &op::SUBMIT },
+    Route { path: "/v1/alerts/approve", operation: &op::APPROVE },
+    Route { path: "/v1/alerts/reject", operation: &op::REJECT },
+    Route { path: "/v1/alerts/extend", operation: &op::EXTEND },
+    Route { path: "/v1/alerts/restrict", operation: &op::RESTRICT },
+    Route { path: "/v1/alerts/lift-restriction", operation: &op::LIFT_RESTRICTION },
+    Route { path: "/v1/alerts/cancel", operation: &op::CANCEL },
+    Route { path: "/v1/alerts/erase", operation: &op::ERASE },
+    Route { path: "/v1/alerts/withdraw-consent", operation: &op::WITHDRAW_CONSENT },
+    Route { path: "/v1/alerts/link", operation: &op::LINK },
+    Route { path: "/v1/alerts/unlink", operation: &op::UNLINK },
+    Route { path: "/v1/alerts/transfer-owner", operation: &op::TRANSFER_OWNER },
+    Route { path: "/v1/hits/report", operation: &op::REPORT_HIT },
+    Route { path: "/v1/hits/answer", operation: &op::ANSWER_HIT },
+    Route { path: "/v1/hits/converse", operation: &op::CONVERSE },
+    Route { path: "/v1/hits/get", operation: &op::GET_HIT },
+    Route { path: "/v1/hits/list", operation: &op::LIST_HITS },
+    Route { path: "/v1/hits/changes", operation: &op::LIST_HIT_CHANGES },
+    Route { path: "/v1/hits/inbox", operation: &op::GET_INBOX },
+    Route { path: "/v1/sharing/recipients", operation: &op::LIST_RECIPIENTS },
+    Route { path: "/v1/sharing/comparisons", operation: &op::LIST_COMPARISONS },
+    Route { path: "/v1/changes/preview-alerts", operation: &op::PREVIEW_ALERTS },
+    Route { path: "/v1/changes/runs", operation: &op::LIST_RUNS },
+    Route { path: "/v1/changes/preview-undo", operation: &op::PREVIEW_UNDO },
+    Route { path: "/v1/changes/undo", operation: &op::UNDO },
+    Route { path: "/v1/decisions/list", operation: &op::LIST_DECISION_REVIEWS },
+    Route { path: "/v1/decisions/close", operation: &op::CLOSE_DECISION_REVIEW },
+    Route { path: "/v1/alerts/export", operation: &op::EXPORT },
+    Route { path: "/v1/feed/watch", operation: &op::WATCH },
+    Route { path: "/v1/feed/acknowledge", operation: &op::ACKNOWLEDGE },
+    Route { path: "/v1/copies/register", operation: &op::REGISTER_COPY },
+    Route { path: "/v1/copies/terms", operation: &op::GET_TERMS },
+    Route { path: "/v1/copies/erasures", operation: &op::LIST_ERASURES },
+    Route { path: "/v1/copies/purge-order", operation: &op::GET_PURGE_ORDER },
+    Route { path: "/v1/copies/confirm-purge", operation: &op::CONFIRM_COPY_PURGE },
+    Route { path: "/v1/rules/get", operation: &op::GET_RULES },
+    Route { path: "/v1/sources/list", operation: &op::LIST_SOURCES },
+    Route { path: "/v1/status", operation: &op::CLUSTER_STATUS },
 ];
 
 impl Route {
@@ -127,6 +77,13 @@ impl Route {
             CONTRACT.get_service_by_name(service)?.methods().find(|method| method.name() == name)
         };
         find().expect("a test checks that every operation is in the contract")
+    }
+
+    pub(super) fn handler(&self) -> Handler {
+        if self.is_batch() {
+            return methods::BATCH;
+        }
+        methods::handler(self.operation.method).expect("a test checks that every method of the contract has a handler")
     }
 
     pub fn is_batch(&self) -> bool {

@@ -3,7 +3,7 @@
 use std::io;
 
 use alert_runtime::seam::Listener;
-use futures::FutureExt;
+use futures::{FutureExt, future::BoxFuture};
 
 use super::{Callers, router::Router, writer::Verdicts};
 use crate::{pipeline::unary::Api, port, port::Protocol};
@@ -20,7 +20,12 @@ pub async fn serve(api: Api, listener: Box<dyn Listener>) -> io::Result<()> {
 ///
 /// # Errors
 /// The listener has failed.
-pub async fn serve_with(api: Api, listener: Box<dyn Listener>, omit_verdict: Callers) -> io::Result<()> {
+pub fn serve_with(api: Api, listener: Box<dyn Listener>, omit_verdict: Callers) -> BoxFuture<'static, io::Result<()>> {
+    // Boxed, or the calling crate would compile the server.
+    Box::pin(run(api, listener, omit_verdict))
+}
+
+async fn run(api: Api, listener: Box<dyn Listener>, omit_verdict: Callers) -> io::Result<()> {
     let callers = Vec::from_iter(omit_verdict.patterns()).join(",");
     if !callers.is_empty() {
         tracing::info!(callers, "HTTP search results omit the verdict for these callers");

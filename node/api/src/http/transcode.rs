@@ -19,12 +19,13 @@ use super::{
     batch,
     failure::Failure,
     json,
-    routes::{Messages, Route},
+    routes::Route,
     writer::{Verdicts, Writer},
 };
 use crate::{
     admission::{Account, Class},
     errors::{ApiError, ApiResult},
+    methods::{Handler, Messages},
     pipeline::unary::Api,
     request::{deadline, officer::Officer, peer::Peer},
 };
@@ -36,6 +37,7 @@ pub const TIMEOUT_HEADER: &str = "alertstore-timeout-ms";
 pub struct Transcoder {
     api: Api,
     route: &'static Route,
+    handler: Handler,
     input: MessageDescriptor,
     writer: Writer,
     /// The response is the first message of a stream.
@@ -50,7 +52,14 @@ impl Transcoder {
     pub fn new(api: Api, route: &'static Route, verdicts: Verdicts) -> Self {
         let method = route.method();
         let is_page = method.is_server_streaming() && !route.is_batch();
-        Self { api, route, input: method.input(), writer: Writer::new(method.output(), verdicts), is_page }
+        Self {
+            api,
+            route,
+            handler: route.handler(),
+            input: method.input(),
+            writer: Writer::new(method.output(), verdicts),
+            is_page,
+        }
     }
 
     /// Dropping the future cancels the call, as when a gRPC client disconnects.
@@ -71,7 +80,7 @@ impl Transcoder {
             return Err(Failure::of_service(&Status::out_of_range(message), false));
         }
         let keys = self.route.is_batch().then(|| batch::keys(message.clone())).transpose()?;
-        let started = (self.route.call)(&self.api, request(peer, headers, deadline), message).await;
+        let started = (self.handler)(&self.api, request(peer, headers, deadline), message).await;
         let (metadata, mut messages, _) = started.map_err(|status| self.failure(&status))?.into_parts();
         if let Some(keys) = keys {
             return Box::pin(batch::respond(self.clone(), keys, messages)).await;

@@ -12,7 +12,7 @@ use super::limits::{CANDIDATES_MAX, RESPONSE_BYTES_MAX};
 use crate::request::context::PublicRequest;
 
 /// A request that can be sent to a live source.
-pub trait Outgoing: PublicRequest + Sync {
+pub trait Outgoing: PublicRequest + Clone {
     type Answer: Send;
     /// The operation's name in the audit log.
     const OPERATION: &'static str;

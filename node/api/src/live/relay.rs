@@ -156,7 +156,7 @@ impl Relay<'_> {
         let disclosure = pb::AuditDisclosure { alert_id: self.source.name.clone(), version: 0, what: "query".into() };
         let entry = AuditEntry {
             operation: M::OPERATION,
-            asked: message.for_audit().unwrap_or_else(|| message.encode_to_vec()),
+            asked: message.for_audit().unwrap_or_else(|| message.encoded()),
             ..self.api.audit_entry(self.call, vec![disclosure], self.reading.handle.meta.revision, tonic::Code::Ok)
         };
         self.api.audit_sink().record(entry).await?;

@@ -6,35 +6,28 @@ use std::time::Duration;
 use alert_core::{codec, pb};
 use alert_proto::TraceContext;
 use alert_runtime::{
-    backend::{Deadline, ForwardedCaller, Leadership},
+    backend::{BoxFuture, Deadline, ForwardedCaller, Leadership},
     limits::CALL_DEADLINE_MAX,
 };
 use bytes::Bytes;
 use prost::Message;
 use tonic::Status;
 
-use super::unary::{Api, Operate, Origin, Route};
-use crate::errors::{ApiError, ErrorCode};
-
-macro_rules! dispatch {
-    ($api:ident, $request:ident, $origin:ident: $($message:ident)*) => {
-        match $request.method.as_str() {
-            $(method if method == <$message as Operate>::OPERATION.method => {
-                match $message::decode($request.message) {
-                    Ok(message) => $api.unary_from(*$origin, Box::new(message)).await
-                        .map(|reply| Bytes::from(reply.value.encode_to_vec())),
-                    Err(_) => Err(ApiError::new(ErrorCode::RequestInvalid, "failed to decode the request").into()),
-                }
-            })*
-            _ => Err(ApiError::new(ErrorCode::Unimplemented, "this call cannot be forwarded").into()),
-        }
-    };
-}
+use super::{
+    erased::AnyOperate,
+    unary::{Api, Operate, Origin, Route},
+};
+use crate::errors::{ApiError, ApiResult, ErrorCode};
 
 impl Api {
     /// Answers a call that another node sent on. Never sends it on again: if this node does not lead, it says so and
     /// the other node looks for the leader anew.
-    pub async fn handle_forwarded(&self, request: pb::ForwardRequest) -> pb::ForwardResponse {
+    pub fn handle_forwarded(&self, request: pb::ForwardRequest) -> BoxFuture<'_, pb::ForwardResponse> {
+        // Boxed, or the calling crate would compile the pipeline again.
+        Box::pin(self.answer_forwarded(request))
+    }
+
+    async fn answer_forwarded(&self, request: pb::ForwardRequest) -> pb::ForwardResponse {
         let answer: Result<Bytes, Status> = match codec::decode::<ForwardedCaller>(&request.caller) {
             Err(_) => {
                 Err(ApiError::new(ErrorCode::Unauthenticated, "failed to decode the caller of the forwarded request")
@@ -50,7 +43,7 @@ impl Api {
                 let run = pb::RunMetadata::decode(&*request.message).ok().and_then(|it| it.run_id.parse().ok());
                 let officer = Message::decode(&*request.message).unwrap_or_default();
                 let origin = Origin { trace, run, officer, route: Route::Forwarded, ..Origin::new(peer, deadline) };
-                self.dispatch(request, Box::new(origin)).await
+                self.dispatch(request, origin).await
             }
         };
         match answer {
@@ -64,20 +57,41 @@ impl Api {
         }
     }
 
-    async fn dispatch(&self, request: pb::ForwardRequest, origin: Box<Origin>) -> Result<Bytes, Status> {
-        use pb::*;
+    async fn dispatch(&self, request: pb::ForwardRequest, origin: Origin) -> Result<Bytes, Status> {
+        let message = decode(&request.method, request.message)?;
+        Ok(self.unary_from(origin, message).await?.value.encoded().into())
+    }
+}
 
-        use super::cluster_quota::ReserveQuota;
-        dispatch! { self, request, origin:
-            CreateRequest UpdateRequest SubmitRequest ApproveRequest RejectRequest ExtendRequest RestrictRequest
-            LiftRestrictionRequest CancelRequest EraseRequest WithdrawConsentRequest LinkRequest UnlinkRequest
-            TransferOwnerRequest ImportRequest AcknowledgeRequest ReportHitRequest AnswerHitRequest ConverseRequest
-            ConfirmPurgeRequest PutExchangeRulesRequest RegisterCopyRequest ConfirmCopyPurgeRequest
-            PutAgreementRequest SuspendAgreementRequest ResumeAgreementRequest EndAgreementRequest PutRulesRequest
-            PutAttachmentRequest RetireAuditRequest PutSourceRequest PutSourceGapRequest
-            RevokeCertificateRequest PutClusterQuotaRequest CloseDecisionReviewRequest ReserveQuota
-            ReportComparisonRequest UndoRequest PutChangeLimitRequest
-        }
+/// Decodes the request of a method that can be forwarded.
+fn decode(method: &str, message: Bytes) -> ApiResult<Box<dyn AnyOperate>> {
+    use pb::*;
+
+    use super::cluster_quota::ReserveQuota;
+    macro_rules! any_of {
+        ($($request:ident)*) => {
+            $(if method == <$request as Operate>::OPERATION.method {
+                return decode_as::<$request>(message);
+            })*
+        };
+    }
+    any_of! {
+        CreateRequest UpdateRequest SubmitRequest ApproveRequest RejectRequest ExtendRequest RestrictRequest
+        LiftRestrictionRequest CancelRequest EraseRequest WithdrawConsentRequest LinkRequest UnlinkRequest
+        TransferOwnerRequest ImportRequest AcknowledgeRequest ReportHitRequest AnswerHitRequest ConverseRequest
+        ConfirmPurgeRequest PutExchangeRulesRequest RegisterCopyRequest ConfirmCopyPurgeRequest
+        PutAgreementRequest SuspendAgreementRequest ResumeAgreementRequest EndAgreementRequest PutRulesRequest
+        PutAttachmentRequest RetireAuditRequest PutSourceRequest PutSourceGapRequest
+        RevokeCertificateRequest PutClusterQuotaRequest CloseDecisionReviewRequest ReserveQuota
+        ReportComparisonRequest UndoRequest PutChangeLimitRequest
+    }
+    Err(ApiError::new(ErrorCode::Unimplemented, "this call cannot be forwarded"))
+}
+
+fn decode_as<M: Operate + Message + Default>(message: Bytes) -> ApiResult<Box<dyn AnyOperate>> {
+    match M::decode(message) {
+        Ok(message) => Ok(Box::new(message)),
+        Err(_) => Err(ApiError::new(ErrorCode::RequestInvalid, "failed to decode the request")),
     }
 }
 

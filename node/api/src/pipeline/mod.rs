@@ -4,6 +4,7 @@ pub(super) mod audited;
 pub(super) mod caches;
 mod cluster_quota;
 mod disk_space;
+pub(super) mod erased;
 pub(super) mod forward;
 pub(super) mod frame;
 mod gaps;

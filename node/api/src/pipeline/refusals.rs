@@ -46,12 +46,12 @@ fn sanitised(context: &pb::CallContext) -> pb::CallContext {
 
 impl Api {
     /// Counts and records the refusal of a request that still has its context.
-    pub(crate) fn refuse_entry<M: PublicRequest>(
+    pub(crate) fn refuse_entry(
         &self,
         operation: &'static Operation,
         peer: &ForwardedCaller,
         officer: &Officer,
-        message: &mut M,
+        message: &mut dyn PublicRequest,
         error: &ApiError,
     ) {
         observe::refused(operation, error);
@@ -61,7 +61,7 @@ impl Api {
             peer,
             officer,
             &context,
-            || message.for_audit().unwrap_or_else(|| message.encode_to_vec()),
+            || message.for_audit().unwrap_or_else(|| message.encoded()),
             error,
         );
     }

@@ -39,7 +39,7 @@ pub struct StreamCall {
 
 impl StreamCall {
     /// The call of one step.
-    pub fn step<M: PublicRequest>(&self, message: &M) -> Call {
+    pub fn step(&self, message: &dyn PublicRequest) -> Call {
         self.call.step(deadline::of_step(self.deadline), message)
     }
 
@@ -56,26 +56,38 @@ impl Api {
         operation: &'static Operation,
         request: Request<M>,
     ) -> Result<(StreamCall, M), Status> {
+        let (metadata, extensions, mut message) = request.into_parts();
+        let call = self.admit_stream(operation, Request::from_parts(metadata, extensions, &mut message)).await?;
+        Ok((call, message))
+    }
+
+    async fn admit_stream(
+        &self,
+        operation: &'static Operation,
+        request: Request<&mut dyn PublicRequest>,
+    ) -> Result<StreamCall, Status> {
         let deadline = deadline::of_stream(request.metadata());
         let (peer, officer, run) = (peer_of(&request)?, Officer::of(&request), run_of(&request)?);
         let trace = TraceContext::from_metadata(request.metadata());
-        let mut message = request.into_inner();
+        let message = request.into_inner();
         let mut call =
-            Call::enter_traced(self, operation, peer, officer, deadline::of_step(deadline), trace, &mut message)
-                .await?;
+            Call::enter_traced(self, operation, peer, officer, deadline::of_step(deadline), trace, message).await?;
         call.run = run;
         let admitted = self.admission().count_caller(call.caller_key(), 1, self.now()).and_then(|()| {
             operation.stream_class().map(|class| self.admission().enter(class, call.account())).transpose()
         });
         let _ticket = admitted.inspect_err(|error| {
             message.set_context(call.context.message.clone());
-            self.refuse_entry(operation, &call.peer, &call.officer, &mut message, error);
+            self.refuse_entry(operation, &call.peer, &call.officer, message, error);
         })?;
-        Ok((StreamCall { call, deadline, _ticket }, message))
+        Ok(StreamCall { call, deadline, _ticket })
     }
 
     /// Lets in a call whose first message carries the context; gives back all of its messages, that one first.
-    pub(crate) async fn enter_streams<M: PublicRequest, S: Stream<Item = Result<M, Status>> + Send + Unpin>(
+    pub(crate) async fn enter_streams<
+        M: PublicRequest + Default + Clone,
+        S: Stream<Item = Result<M, Status>> + Send + Unpin,
+    >(
         &self,
         operation: &'static Operation,
         request: Request<S>,

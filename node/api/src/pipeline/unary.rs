@@ -25,7 +25,13 @@ use tokio_util::sync::CancellationToken;
 use tonic::{Request, Response, Status};
 use tracing::{Instrument, Span};
 
-use super::{caches::Caches, cluster_quota::Reservations, frame::Frame, refusals::Refusals};
+use super::{
+    caches::Caches,
+    cluster_quota::Reservations,
+    erased::{AnyOperate, AnyReply, reply_of},
+    frame::Frame,
+    refusals::Refusals,
+};
 use crate::{
     admission::{Admission, AdmissionLimits, Class, Now, Ticket, connections::Places},
     errors::{ApiError, ApiResult, ErrorCode, grpc_name},
@@ -118,7 +124,7 @@ struct Inner {
 }
 
 /// A unary call: the request type says which operation it is and what it does.
-pub trait Operate: PublicRequest + Sync {
+pub trait Operate: PublicRequest + Clone {
     const OPERATION: &'static Operation;
     type Reply: Message + Default + 'static;
 
@@ -279,38 +285,47 @@ impl Api {
     }
 
     /// A unary call from a client.
-    pub(crate) async fn unary<M: Operate>(&self, request: Request<M>) -> Result<Response<M::Reply>, Status> {
+    pub(crate) fn unary<M: Operate>(
+        &self,
+        request: Request<M>,
+    ) -> impl Future<Output = Result<Response<M::Reply>, Status>> + Send {
+        let request = request.map(|message| Box::new(message) as Box<dyn AnyOperate>);
+        async move { Ok(self.any_unary(request).await?.map(reply_of::<M>)) }
+    }
+
+    async fn any_unary(&self, request: Request<Box<dyn AnyOperate>>) -> Result<Response<AnyReply>, Status> {
+        let operation = request.get_ref().operation();
         let started = Deadline::now();
         let deadline = deadline::of_call(request.metadata(), self.options().deadline_max);
         let result = match peer_of(&request).and_then(|peer| Ok((peer, run_of(&request)?))) {
             Ok((peer, run)) => {
                 let trace = TraceContext::from_metadata(request.metadata());
                 let origin = Origin { trace, run, officer: Officer::of(&request), ..Origin::new(peer, deadline) };
-                self.unary_from(origin, Box::new(request.into_inner())).await
+                self.unary_from(origin, request.into_inner()).await
             }
             Err(error) => Err(error.into()),
         };
-        observe::call(M::OPERATION, result.as_ref().err(), started.elapsed());
+        observe::call(operation, result.as_ref().err(), started.elapsed());
         result.map(|reply| Gap::respond(reply.value, &reply.gaps))
     }
 
-    /// Answers a call, however it arrived. The message is boxed: it is large, and a future that holds it is moved
-    /// several times.
+    /// Answers a call, however it arrived.
     #[doc(hidden)]
-    pub async fn unary_from<M: Operate>(
+    pub async fn unary_from(
         &self,
         origin: Origin,
-        mut message: Box<M>,
-    ) -> Result<Expiring<M::Reply>, Status> {
+        mut message: Box<dyn AnyOperate>,
+    ) -> Result<Expiring<AnyReply>, Status> {
+        let operation = message.operation();
         let Origin { peer, officer, deadline, trace, run, route, frame, quota_time } = origin;
-        let mut call = Call::enter_traced(self, M::OPERATION, peer, officer, deadline, trace, &mut *message).await?;
+        let mut call = Call::enter_traced(self, operation, peer, officer, deadline, trace, &mut *message).await?;
         (call.frame, call.run, call.quota_time) = (frame, run, quota_time);
         let span = if call.defers_span() { Span::none() } else { call.span() };
         async {
             // Where the call came from its caller is counted; there too a read is let in or refused before any work.
             let let_in = match route {
                 Route::FromClient => self.let_in(&call),
-                Route::Forwarded if M::OPERATION.is_one_of(&[&RESERVE_QUOTA]) => Ok(None),
+                Route::Forwarded if operation.is_one_of(&[&RESERVE_QUOTA]) => Ok(None),
                 Route::Forwarded => self.admission().enter_write(call.account(), call.asked.len()),
             };
             let _ticket = match let_in {
@@ -318,19 +333,19 @@ impl Api {
                 Err(error) => return Err(self.refuse(&call, error).await.into()),
             };
             let change = Change::begin(self, &call);
-            let result = match (M::OPERATION.kind, route) {
+            let result = match (operation.kind, route) {
                 (Kind::Read(_), _) => {
-                    deadline::within(call.deadline, message.operate(self, &call)).await.map_err(Refusal::Here)
+                    deadline::within(call.deadline, message.start(self, &call)).await.map_err(Refusal::Here)
                 }
                 (Kind::Write | Kind::KeyedWrite, Route::Forwarded) => {
-                    match tokio::time::timeout_at(call.deadline, message.operate(self, &call)).await {
+                    match tokio::time::timeout_at(call.deadline, message.start(self, &call)).await {
                         Ok(done) => done.map_err(Refusal::Here),
                         Err(_) => Err(Refusal::Here(too_late_for_a_change())),
                     }
                 }
                 // Boxed, or the future of every read would have room for it.
                 (Kind::Write | Kind::KeyedWrite, Route::FromClient) => {
-                    Box::pin(self.through_leader(&call, &*message)).await
+                    Box::pin(self.any_through_leader(&call, &*message)).await
                 }
             };
             let value = change.end(result).await?;

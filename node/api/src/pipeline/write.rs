@@ -24,6 +24,7 @@ use prost::Message;
 use tonic::Status;
 
 use super::{
+    erased::{AnyOperate, AnyReply, reply_of},
     read::Reading,
     unary::{Api, Operate, Refusal, too_late_for_a_change},
 };
@@ -47,6 +48,10 @@ impl Api {
     /// Makes a change wherever the leader is: here, or there by sending the call on. While there is no leader the call
     /// is held. An attempt whose outcome is not known is repeated under the same request id, which has one effect.
     pub(crate) async fn through_leader<M: Operate>(&self, call: &Call, message: &M) -> Result<M::Reply, Refusal> {
+        self.any_through_leader(call, message).await.map(reply_of::<M>)
+    }
+
+    pub(super) async fn any_through_leader(&self, call: &Call, message: &dyn AnyOperate) -> Result<AnyReply, Refusal> {
         let mut leadership = self.store().leadership();
         let mut maybe_applied = false;
         let mut encoded: Option<Bytes> = None;
@@ -61,7 +66,7 @@ impl Api {
             let leader = leadership.borrow_and_update().clone();
             let held = match leader {
                 Leadership::Me { .. } => {
-                    let attempt = pin!(tokio::time::timeout_at(call.deadline, message.operate(self, call)));
+                    let attempt = pin!(tokio::time::timeout_at(call.deadline, message.start(self, call)));
                     let Either::Left((outcome, _)) = select(attempt, &mut isolated).await else {
                         return Err(unknown());
                     };
@@ -88,7 +93,9 @@ impl Api {
                     };
                     match outcome {
                         Ok(Ok(reply)) => {
-                            return M::Reply::decode(reply).map_err(|error| Refusal::Here(ApiError::internal(error)));
+                            return message
+                                .decode_reply(reply)
+                                .map_err(|error| Refusal::Here(ApiError::internal(error)));
                         }
                         Ok(Err(status)) => at_leader(status, &mut maybe_applied)?,
                         Err(ForwardError::Unreachable(_)) => {
@@ -316,10 +323,8 @@ async fn until_leader_changes(leadership: &mut tokio::sync::watch::Receiver<Lead
 }
 
 /// The call as it came, encoded, to be sent on.
-fn with_context<M: Operate>(call: &Call, message: &M) -> Bytes {
-    let mut message = message.clone();
-    message.set_context(call.context.message.clone());
-    let mut bytes = message.encode_to_vec();
+fn with_context(call: &Call, message: &dyn AnyOperate) -> Bytes {
+    let mut bytes = message.encoded_with(call.context.message.clone());
     bytes.extend(call.officer.encode_to_vec());
     bytes.into()
 }

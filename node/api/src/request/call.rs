@@ -83,41 +83,41 @@ pub struct Call {
 
 impl Call {
     /// Lets a call in, or says why not. Takes the context out of `message`.
-    pub fn enter<M: PublicRequest>(
+    pub fn enter(
         operation: &'static Operation,
         peer: ForwardedCaller,
         deadline: Deadline,
-        message: &mut M,
+        message: &mut dyn PublicRequest,
     ) -> ApiResult<Self> {
         let context = Self::check(operation, &peer.caller, message)?;
         Ok(Self::admitted(operation, peer, context, deadline, message))
     }
 
     /// A refused message keeps its context.
-    fn check<M: PublicRequest>(operation: &Operation, caller: &Caller, message: &mut M) -> ApiResult<Context> {
+    fn check(operation: &Operation, caller: &Caller, message: &mut dyn PublicRequest) -> ApiResult<Context> {
         operation.permit(caller)?;
         let mut context = message.take_context();
         Context::check(operation, caller, &mut context)
             .inspect_err(|_| message.set_context(context.unwrap_or_default()))
     }
 
-    fn admitted<M: PublicRequest>(
+    fn admitted(
         operation: &'static Operation,
         peer: ForwardedCaller,
         context: Context,
         deadline: Deadline,
-        message: &M,
+        message: &dyn PublicRequest,
     ) -> Self {
         let counts_as = operation.counts_as(context.message.relayed);
         Self { counts_as, ..Self::new(operation, peer, context, deadline, message) }
     }
 
-    fn new<M: PublicRequest>(
+    fn new(
         operation: &'static Operation,
         peer: ForwardedCaller,
         context: Context,
         deadline: Deadline,
-        message: &M,
+        message: &dyn PublicRequest,
     ) -> Self {
         let account = Account::new(&peer.caller, &context.message.agreement_id);
         Self {
@@ -125,7 +125,7 @@ impl Call {
             account,
             context,
             deadline,
-            asked: message.encode_to_vec(),
+            asked: message.encoded(),
             asked_for_audit: message.for_audit(),
             counts_as: 0,
             scope: OnceLock::new(),
@@ -147,14 +147,14 @@ impl Call {
     }
 
     /// [`Call::enter`] within a new span, whose parent is the caller's. It verifies the officer, and records a refusal.
-    pub async fn enter_traced<M: PublicRequest>(
+    pub async fn enter_traced(
         api: &crate::Api,
         operation: &'static Operation,
         peer: ForwardedCaller,
         mut officer: Officer,
         deadline: Deadline,
         parent: Option<TraceContext>,
-        message: &mut M,
+        message: &mut dyn PublicRequest,
     ) -> ApiResult<Self> {
         let trace = Trace::call(operation.method, peer.caller.role.name(), parent);
         let checked = api.verify_officer(operation, &peer.caller, &mut officer, deadline).await.and_then(|name| {
@@ -173,7 +173,7 @@ impl Call {
     }
 
     /// One step of a stream: the same caller and context, another deadline and question.
-    pub fn step<M: PublicRequest>(&self, deadline: Deadline, message: &M) -> Self {
+    pub fn step(&self, deadline: Deadline, message: &dyn PublicRequest) -> Self {
         let step = Self::new(self.operation, self.peer.clone(), self.context.clone(), deadline, message);
         Self {
             scope: self.scope.clone(),
@@ -185,7 +185,7 @@ impl Call {
     }
 
     /// The same step with another question.
-    pub fn about<M: PublicRequest>(&self, message: &M) -> Self {
+    pub fn about(&self, message: &dyn PublicRequest) -> Self {
         Self { came: self.came, ..self.step(self.deadline, message) }
     }
 

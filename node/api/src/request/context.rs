@@ -1,5 +1,7 @@
 //! Validates the context of every public request and reports all validation errors at once.
 
+use std::any::Any;
+
 use alert_core::{
     alert::{
         AlertId, Caller, Role,
@@ -117,8 +119,19 @@ impl Context {
     }
 }
 
-/// A request that carries a context. `Default` and `Message` let a forwarded one be decoded.
-pub trait PublicRequest: Message + Default + Clone + 'static {
+/// A message that can be encoded without knowing its type.
+pub trait Encode: Any + Send + Sync {
+    fn encoded(&self) -> Vec<u8>;
+}
+
+impl<M: Message + 'static> Encode for M {
+    fn encoded(&self) -> Vec<u8> {
+        self.encode_to_vec()
+    }
+}
+
+/// A request that carries a context. The pipeline takes it as a trait object, so that it is compiled only once.
+pub trait PublicRequest: Encode {
     /// Takes the context out: what is left is what was asked.
     fn take_context(&mut self) -> Option<pb::CallContext>;
 

@@ -23,6 +23,7 @@ use alert_runtime::{
     seam::{Host, Listener},
 };
 use alert_storage::{Storage, engine::EngineFigures, log::LogFigures, types::NodeId};
+use futures::future::BoxFuture;
 use tokio::sync::watch;
 
 pub use self::start::StartError;
@@ -73,14 +74,19 @@ impl RaftNode {
     /// # Errors
     /// The server could not be set up.
     #[doc(hidden)]
-    pub async fn serve(
+    pub fn serve(
         &self,
         listener: Box<dyn Listener>,
         handler: Arc<dyn PeerHandler>,
-    ) -> Result<(), tonic::transport::Error> {
+    ) -> BoxFuture<'static, Result<(), tonic::transport::Error>> {
         let service = RaftRpc { handler, node: self.0.clone() };
-        server::serve(listener, service, self.0.options.timings.no_progress, self.health().stopping(Phase::Consensus))
-            .await
+        // Boxed, or the calling crate would compile the server.
+        Box::pin(server::serve(
+            listener,
+            service,
+            self.0.options.timings.no_progress,
+            self.health().stopping(Phase::Consensus),
+        ))
     }
 
     /// An index that covers every acknowledged write, also on a fenced node; `None` without a quorum.

@@ -12,6 +12,7 @@ use alert_storage::{
     Storage, recover,
     types::{LogId, NodeId},
 };
+use futures::future::BoxFuture;
 use thiserror::Error;
 use tokio::sync::{mpsc, watch};
 
@@ -85,7 +86,17 @@ impl RaftNode {
     ///
     /// # Errors
     /// Options that contradict each other, or storage that does not fit together.
-    pub async fn start(
+    pub fn start(
+        options: RaftOptions,
+        host: Host,
+        storage: Storage,
+        connector: Arc<dyn Connector>,
+    ) -> BoxFuture<'static, Result<Self, StartError>> {
+        // Boxed, or the calling crate would compile openraft.
+        Box::pin(Self::open(options, host, storage, connector))
+    }
+
+    async fn open(
         mut options: RaftOptions,
         host: Host,
         storage: Storage,
@@ -118,7 +129,7 @@ impl RaftNode {
             bytes_per_second: options.snapshot_bytes_per_second,
             health: health.clone(),
         };
-        let network = Network { own_id, peers: peers.clone(), clocks: clocks.clone(), snapshots };
+        let network = Network::new(own_id, peers.clone(), clocks.clone(), snapshots);
         let rounds = Arc::new(HeartbeatRounds::new(network.clone()));
         let raft = Consensus::new(own_id, config, network, storage.log.clone(), machine.clone()).await;
         let raft = raft.map_err(|error| StartError::Consensus(error.to_string()))?;

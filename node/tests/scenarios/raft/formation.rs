@@ -315,7 +315,7 @@ async fn a_change_whose_leader_fell_in_the_middle_is_finished_by_the_next_one() 
     world.start(4).await;
     world.join(1, 4).await.unwrap();
     // What a promotion leaves behind whose leader makes the first of its two entries and no more.
-    let raft = &world.node(1).consensus();
+    let raft = &world.node(1).consensus().clone();
     let before = world.node(1).view().membership().membership().clone();
     let voters = [BTreeSet::from([1, 2, 3]), BTreeSet::from([1, 2, 3, 4])];
     let nodes: BTreeMap<_, _> = before.nodes().map(|(id, node)| (*id, node.clone())).collect();

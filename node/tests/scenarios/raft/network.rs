@@ -69,7 +69,7 @@ async fn a_handle_is_there_at_once_and_however_many_are_made_four_connections_ar
     let peers = Peers::new(hello, nowhere.clone(), timings, mpsc::unbounded_channel().0);
     let snapshots =
         SnapshotSender { no_progress: timings.no_progress, bytes_per_second: None, health: Default::default() };
-    let mut network = Network { own_id: 1, peers, clocks, snapshots };
+    let mut network = Network::new(1, peers, clocks, snapshots);
     let node = Node { raft_address: "node-2:1".into(), ..Node::default() };
     let began = Instant::now();
     for _ in 0..100 {

@@ -111,7 +111,7 @@ async fn answer(
     let (peer, trace) = (caller.peer.clone(), TraceContext::from_message(&request));
     let origin = Origin { trace, frame, quota_time: Some(quota_time), ..Origin::new(peer, deadline) };
     // A panic fails one call, as it would fail one unary call.
-    let work = AssertUnwindSafe((method.answer)(&caller.api, origin, request)).catch_unwind();
+    let work = AssertUnwindSafe(Box::pin(method.answer(&caller.api, origin, request))).catch_unwind();
     let mut work = pin!(Abortable::new(work, cancellation));
     let (outcome, is_immediate) = match futures::poll!(&mut work) {
         Poll::Ready(outcome) => (outcome, true),

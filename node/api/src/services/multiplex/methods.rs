@@ -2,21 +2,23 @@
 
 use alert_core::pb;
 use alert_proto::Parts;
-use alert_runtime::{backend::BoxFuture, limits::MESSAGE_BYTES_MAX};
+use alert_runtime::limits::MESSAGE_BYTES_MAX;
 use bytes::Bytes;
+use prost::Message;
 use tonic::Status;
 
 use crate::{
-    pipeline::unary::{Api, Expiring, Operate, Origin},
+    pipeline::{
+        erased::{AnyOperate, AnyReply, reply_of},
+        unary::{Api, Expiring, Operate, Origin},
+    },
     request::operations::Operation,
 };
 
-type Encoded<'a> = BoxFuture<'a, Result<Expiring<Bytes>, Status>>;
-
 pub struct Method {
     pub operation: &'static Operation,
-    /// Decodes the request, answers it and encodes the response.
-    pub answer: for<'a> fn(&'a Api, Origin, Bytes) -> Encoded<'a>,
+    decode: fn(Bytes) -> Result<Box<dyn AnyOperate>, Status>,
+    encode: fn(AnyReply) -> Vec<u8>,
 }
 
 /// The frequent calls with small messages. Pages and attachments stay unary: on the stream, their megabytes would delay
@@ -44,19 +46,24 @@ pub static METHODS: [Method; 20] = [
     method::<pb::ConverseRequest>(),
 ];
 
-const fn method<M: Operate + Parts>() -> Method {
-    Method { operation: M::OPERATION, answer: answer::<M> }
+const fn method<M: Operate + Parts + Message + Default>() -> Method {
+    Method {
+        operation: M::OPERATION,
+        decode: |request| Ok(Box::new(alert_proto::decode::<M>(request)?)),
+        encode: |reply| alert_proto::encode(&reply_of::<M>(reply)),
+    }
 }
 
-fn answer<M: Operate + Parts>(api: &Api, origin: Origin, request: Bytes) -> Encoded<'_> {
-    Box::pin(async move {
-        let message = Box::new(alert_proto::decode::<M>(request)?);
-        let response = api.unary_from(origin, message).await?.map(|reply| Bytes::from(alert_proto::encode(&reply)));
+impl Method {
+    /// Decodes the request, answers it and encodes the response.
+    pub async fn answer(&self, api: &Api, origin: Origin, request: Bytes) -> Result<Expiring<Bytes>, Status> {
+        let message = (self.decode)(request)?;
+        let response = api.unary_from(origin, message).await?.map(|reply| Bytes::from((self.encode)(reply)));
         let bytes = response.value.len();
         if bytes > MESSAGE_BYTES_MAX {
             let message = format!("the response has {bytes} bytes; at most {MESSAGE_BYTES_MAX} are allowed");
             return Err(Status::out_of_range(message));
         }
         Ok(response)
-    })
+    }
 }

@@ -21,7 +21,7 @@ use std::{
 
 use alert_api::{
     Peer, detail_of,
-    internal::{Operate, Origin},
+    internal::{Operate, Origin, reply_of},
 };
 use alert_core::{
     alert::{Caller, Role},
@@ -76,7 +76,7 @@ pub(super) async fn call<M: Operate>(world: &World, caller: Caller, mut message:
     let deadline = Deadline::now() + Duration::from_secs(10);
     let origin = Origin::new(peer, deadline);
     let result = world.api.unary_from(origin, Box::new(message)).await;
-    result.map(|reply| reply.value).map_err(|status: Status| detail_of(&status).unwrap().code)
+    result.map(|reply| reply_of::<M>(reply.value)).map_err(|status: Status| detail_of(&status).unwrap().code)
 }
 
 async fn until(what: &str, is_so: impl AsyncFn() -> bool) {
