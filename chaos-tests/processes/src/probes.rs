@@ -7,6 +7,10 @@ use alert_synth::known;
 
 use crate::stage::LIMIT;
 
+fn value(metrics: &str, series: &str) -> Option<f64> {
+    metrics.lines().find(|line| line.starts_with(series))?.rsplit(' ').next()?.parse().ok()
+}
+
 /// Starts the nodes, and forms the cluster once each reports that its client port is served.
 pub async fn bring_up(cluster: &LocalCluster) {
     cluster.start_all().unwrap();

@@ -10,7 +10,7 @@ use alert_proto::v1 as pb;
 use alert_synth::plain;
 
 use crate::{
-    desk::{Desk, Form, Ran, until_shown},
+    desk::{Desk, Form, until_shown},
     stage::{LIMIT, bureau, three},
 };
 

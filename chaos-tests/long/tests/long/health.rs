@@ -9,7 +9,7 @@ use std::{
     time::{Duration, SystemTime},
 };
 
-use alert_client::{AlertClient, codes};
+use alert_client::codes;
 use alert_cluster_config::dev_ca::{DevCa, Holder};
 use alert_harness::{
     process::{
@@ -26,10 +26,6 @@ use crate::{
     probes::{bring_up, metric, search, until_metric, until_readyz},
     stage::{LIMIT, bureau, ours, searcher, three},
 };
-
-fn value(metrics: &str, series: &str) -> Option<f64> {
-    metrics.lines().find(|line| line.starts_with(series))?.rsplit(' ').next()?.parse().ok()
-}
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_expired_certificate_and_a_stalled_disk_fail_readiness_until_they_are_fixed() {

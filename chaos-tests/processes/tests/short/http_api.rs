@@ -3,11 +3,11 @@
 use std::{
     fs,
     io::{BufRead, BufReader, Write},
-    process::{Command, Output, Stdio},
+    process::{Command, Stdio},
 };
 
 use alert_cluster_config::dev_ca::{DevCa, Holder};
-use alert_harness::process::{ClusterBuilder, LocalCluster, not_run};
+use alert_harness::process::LocalCluster;
 use serde_json::{Value, json};
 
 use crate::{
