@@ -87,8 +87,9 @@ impl<C: Call> AnyCall for C {
         timeout: Duration,
         headers: Headers,
     ) -> BoxFuture<'static, Result<AnyAnswer, Status>> {
-        let mut request = headers.request(self);
+        let mut request = headers.empty_request();
         request.set_timeout(timeout);
+        let request = request.map(|()| self);
         Box::pin(async move {
             let (metadata, answer, _) = C::send(channel, request).await?.into_parts();
             Ok(AnyAnswer { message: Box::new(answer), gaps: Gap::from_metadata(&metadata) })

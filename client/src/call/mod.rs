@@ -38,7 +38,11 @@ pub(crate) struct Headers {
 
 impl Headers {
     pub fn request<M>(&self, message: M) -> Request<M> {
-        let mut request = Request::new(message);
+        self.empty_request().map(|()| message)
+    }
+
+    fn empty_request(&self) -> Request<()> {
+        let mut request = Request::new(());
         if let Some(token) = &self.officer_token {
             // The node refuses and records a malformed token.
             let header = format!("Bearer {}", token().trim()).parse();
