@@ -3,6 +3,7 @@
 
 mod backups;
 mod bucket;
+mod client_hosts;
 pub mod disk;
 mod exchange;
 mod handover;

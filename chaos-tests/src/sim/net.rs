@@ -1,5 +1,5 @@
-//! The simulated network: turmoil's TCP behind the node's and the client's seams. There is no TLS; a peer is identified
-//! by its address.
+//! The simulated network: turmoil's TCP behind the node's and the client's seams. There is no TLS. A node is identified
+//! by its address. Clients share hosts, so each is identified by a port that only it calls.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -11,7 +11,7 @@ use std::{
 
 use alert_core::alert::{Caller, Role};
 use alert_node::seam::{Accepted, Connector, Io, Listener, PeerIdentity, PeerTarget, SourceConnector, SourceTarget};
-use futures::future::BoxFuture;
+use futures::future::{BoxFuture, select_all, try_join_all};
 use parking_lot::Mutex;
 use tokio::time::sleep;
 use turmoil::net::{TcpListener, TcpStream};
@@ -21,6 +21,12 @@ use super::shaping::{self, Shape};
 /// Ports of every node.
 pub const CLIENT_PORT: u16 = 7001;
 pub const RAFT_PORT: u16 = 7002;
+
+/// The hosts of all clients. Client number N runs on host N modulo their count.
+pub(super) const CLIENT_HOSTS: [&str; 2] = ["clients-a", "clients-b"];
+/// Client number N reaches a node's client port at this port plus N.
+const FIRST_OWN_PORT: u16 = 8000;
+const CLIENTS_MAX: u16 = 24;
 
 /// A connection attempt that nobody answers is given up after this.
 const SILENCE: Duration = Duration::from_secs(3);
@@ -41,7 +47,9 @@ pub struct Directory(Arc<Mutex<Known>>);
 
 #[derive(Default)]
 struct Known {
-    callers: BTreeMap<IpAddr, PeerIdentity>,
+    nodes: BTreeMap<IpAddr, PeerIdentity>,
+    /// By number. A client's name is its certificate's serial.
+    clients: Vec<PeerIdentity>,
     /// (from, to) by host name: messages do not arrive.
     cut: BTreeSet<(String, String)>,
     /// Both directions of the connections that a host opens to a node. `None` in a run that shapes no link.
@@ -77,13 +85,24 @@ impl Directory {
     pub fn add_node(&self, id: u64, ip: IpAddr) {
         let name = node_name(id);
         let caller = Caller { country: "GB".into(), authority: "test".into(), system: name.clone(), role: Role::Node };
-        self.0.lock().callers.insert(ip, PeerIdentity { caller, node_id: Some(id), certificate_serial: name });
+        self.0.lock().nodes.insert(ip, PeerIdentity { caller, node_id: Some(id), certificate_serial: name });
     }
 
-    /// Notes a client.
-    pub fn add_client(&self, name: &str, caller: Caller, ip: IpAddr) {
+    /// Notes a client, or replaces the one of that name. Returns the position of its host in [`CLIENT_HOSTS`].
+    pub(super) fn add_client(&self, name: &str, caller: Caller) -> usize {
         let peer = PeerIdentity { caller, node_id: None, certificate_serial: name.to_owned() };
-        self.0.lock().callers.insert(ip, peer);
+        let (known, clients) = (self.client_number(name), &mut self.0.lock().clients);
+        let number = known.unwrap_or(clients.len());
+        assert!(number < CLIENTS_MAX.into(), "raise CLIENTS_MAX");
+        match clients.get_mut(number) {
+            Some(client) => *client = peer,
+            None => clients.push(peer),
+        }
+        number % CLIENT_HOSTS.len()
+    }
+
+    fn client_number(&self, name: &str) -> Option<usize> {
+        self.0.lock().clients.iter().position(|client| client.certificate_serial == name)
     }
 
     /// Notes that messages from one host to another do not arrive.
@@ -97,9 +116,13 @@ impl Directory {
         };
     }
 
-    fn identify(&self, ip: IpAddr) -> io::Result<PeerIdentity> {
+    /// The peer at `ip` that has called `port`.
+    fn identify(&self, ip: IpAddr, port: u16) -> Option<PeerIdentity> {
         let known = self.0.lock();
-        known.callers.get(&ip).cloned().ok_or_else(|| io::Error::other(format!("no caller is registered at {ip}")))
+        match port.checked_sub(FIRST_OWN_PORT) {
+            Some(number) => known.clients.get(usize::from(number)).cloned(),
+            None => known.nodes.get(&ip).cloned(),
+        }
     }
 
     fn is_cut(&self, from: &str, to: &str) -> bool {
@@ -111,14 +134,16 @@ impl Directory {
 
 /// A node's port.
 pub struct SimListener {
-    listener: TcpListener,
+    listeners: Vec<TcpListener>,
     directory: Directory,
     port: u16,
 }
 
 impl SimListener {
     pub async fn bind(directory: Directory, port: u16) -> io::Result<Self> {
-        Ok(Self { listener: TcpListener::bind((Ipv4Addr::UNSPECIFIED, port)).await?, directory, port })
+        let own_ports = (FIRST_OWN_PORT..FIRST_OWN_PORT + CLIENTS_MAX).filter(|_| port == CLIENT_PORT);
+        let listeners = own_ports.chain([port]).map(|port| TcpListener::bind((Ipv4Addr::UNSPECIFIED, port)));
+        Ok(Self { listeners: try_join_all(listeners).await?, directory, port })
     }
 }
 
@@ -126,17 +151,18 @@ impl Listener for SimListener {
     fn accept(&mut self) -> BoxFuture<'_, io::Result<Accepted>> {
         Box::pin(async {
             loop {
-                let (stream, from) = self.listener.accept().await?;
+                let accepts = self.listeners.iter().map(|listener| Box::pin(listener.accept()));
+                let (stream, from) = select_all(accepts).await.0?;
                 // The Raft port takes nodes only, as the certificates have it.
-                match self.directory.identify(from.ip()) {
-                    Ok(mut peer) if self.port == CLIENT_PORT || peer.node_id.is_some() => {
+                match self.directory.identify(from.ip(), stream.local_addr()?.port()) {
+                    Some(mut peer) => {
                         // Only the partner's nodes call a client port.
                         if self.port == CLIENT_PORT && peer.node_id.take().is_some() {
                             peer.caller = crate::clients::Task::WatchPartner.caller("store");
                         }
                         return Ok(Accepted { stream: Box::new(stream), peer, remote_address: from.to_string() });
                     }
-                    Ok(_) | Err(_) => drop(stream),
+                    None => drop(stream),
                 }
             }
         })
@@ -147,6 +173,7 @@ impl Listener for SimListener {
 #[derive(Clone)]
 pub struct SimConnector {
     pub directory: Directory,
+    /// The name of a node or of a client.
     pub from: String,
 }
 
@@ -154,7 +181,10 @@ impl SimConnector {
     async fn open(self, address: String) -> io::Result<TcpStream> {
         let (host, port) = address.rsplit_once(':').ok_or_else(|| io::Error::other("an address is host:port"))?;
         let port: u16 = port.parse().map_err(io::Error::other)?;
-        if self.directory.is_cut(&self.from, host) {
+        let client = self.directory.client_number(&self.from);
+        let from = client.map_or(&*self.from, |number| CLIENT_HOSTS[number % CLIENT_HOSTS.len()]);
+        let port = client.filter(|_| port == CLIENT_PORT).map_or(port, |number| FIRST_OWN_PORT + number as u16);
+        if self.directory.is_cut(from, host) {
             // Nothing tells a caller that its packets are lost.
             sleep(SILENCE).await;
             return Err(io::ErrorKind::TimedOut.into());

@@ -16,8 +16,9 @@ use rand::{Rng, SeedableRng, rngs::SmallRng};
 use turmoil::{Builder, Protocol, Segment, Sim};
 
 use super::{
+    client_hosts::ClientHosts,
     machine::{Machine, START_MS},
-    net::{CLIENT_PORT, Directory, SimConnector, address, node_name},
+    net::{CLIENT_HOSTS, CLIENT_PORT, Directory, SimConnector, address, node_name},
     observer::Observer,
     process::{self, Surroundings},
     time::{STEP_US, SimTime},
@@ -60,14 +61,14 @@ pub struct World {
     /// Made at the end of the run.
     pub(super) rollback: Option<super::backups::Rollback>,
     seed: u64,
-    clients: BTreeSet<String>,
+    client_hosts: ClientHosts,
     /// Pairs of hosts between which something is wrong.
     pub broken: BTreeSet<(String, String)>,
 }
 
 impl World {
     pub fn new(seed: u64, plan: &Plan) -> Self {
-        let sim = Builder::new()
+        let mut sim = Builder::new()
             .tick_duration(Duration::from_micros(STEP_US))
             .simulation_duration(Duration::from_secs(3600))
             .epoch(UNIX_EPOCH + Duration::from_millis(START_MS))
@@ -102,6 +103,7 @@ impl World {
         };
         Self {
             operator: Operator::new(observer.clone(), timeline.clone()),
+            client_hosts: ClientHosts::start(&mut sim),
             sim,
             time,
             timeline,
@@ -115,7 +117,6 @@ impl World {
             around,
             rollback: None,
             seed,
-            clients: BTreeSet::new(),
             broken: BTreeSet::new(),
         }
     }
@@ -134,9 +135,7 @@ impl World {
     pub fn add_operator(&mut self, seeds: Vec<u64>) {
         let connector = SimConnector { directory: self.directory.clone(), from: "operator".into() };
         let run = self.operator.clone().run(connector, self.seed ^ 0x0BE2, seeds);
-        self.sim.client("operator", run);
-        self.directory.add_client("operator", Operator::caller(), self.sim.lookup("operator"));
-        self.clients.insert("operator".into());
+        self.client_hosts.spawn(self.directory.add_client("operator", Operator::caller()), run);
     }
 
     /// A client that nobody has started.
@@ -157,9 +156,7 @@ impl World {
     where
         F: Future<Output = turmoil::Result> + 'static,
     {
-        self.sim.client(name, work);
-        self.directory.add_client(name, task.caller(name), self.sim.lookup(name));
-        self.clients.insert(name.to_owned());
+        self.client_hosts.spawn(self.directory.add_client(name, task.caller(name)), work);
     }
 
     /// Runs `work` to its end on a new client of `nodes`.
@@ -169,18 +166,16 @@ impl World {
         nodes: &[u64],
         work: impl FnOnce(AlertClient) -> F + 'static,
     ) -> Result<T, String> {
-        let (name, result) = (format!("caller-{}", self.clients.len()), Rc::new(RefCell::new(None)));
-        let connector = Arc::new(SimConnector { directory: self.directory.clone(), from: name.clone() });
+        let (name, result) = ("caller", Rc::new(RefCell::new(None)));
+        let connector = Arc::new(SimConnector { directory: self.directory.clone(), from: name.into() });
         let builder = AlertClient::builder().seeds(Vec::from_iter(nodes.iter().map(|id| address(*id, CLIENT_PORT))));
         let builder =
             builder.connector(connector).seed(self.random.random()).officer_ref("sim").purpose("border-control");
         let slot = result.clone();
-        self.sim.client(name.as_str(), async move {
+        self.client_hosts.spawn(self.directory.add_client(name, caller.clone()), async move {
             slot.replace(Some(work(builder.build()?).await));
             Ok(())
         });
-        self.directory.add_client(&name, caller.clone(), self.sim.lookup(name.as_str()));
-        self.clients.insert(name);
         self.step_until(Duration::from_secs(60), |_| result.borrow().is_some())?;
         result.take().ok_or(format!("{caller} waited in vain"))?.map_err(|error| format!("{caller}: {error}"))
     }
@@ -268,7 +263,7 @@ impl World {
     /// Every other host.
     pub fn others(&self, name: &str) -> Vec<String> {
         let nodes = self.machines.keys().map(|id| node_name(*id));
-        nodes.chain(self.clients.iter().cloned()).filter(|other| other != name).collect()
+        nodes.chain(CLIENT_HOSTS.map(String::from)).filter(|other| other != name).collect()
     }
 
     /// Takes a way between two hosts for a fault; false when there is one already.
