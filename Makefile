@@ -293,8 +293,8 @@ semver-check:
 
 # workspace-features enables every feature that the workspace uses. If this fails, add the missing dependency there.
 # Lines that only workspace-features has are no error: where host and target share a crate, cargo tree shows the
-# dependencies of the one that it visits first.
-FEATURES = cargo tree --locked --prefix none --format '{p} {f}' $(1) | sed 's/ (\*)//' | grep . | grep -v -e ^alert-quality -e ^released-examples | sort -u
+# dependencies of the one that it visits first. Nor are our own packages without features.
+FEATURES = cargo tree --locked --prefix none --format '{p} {f}' $(1) | sed 's/ (\*)//' | grep . | grep -v ' (/.*) $$' | sort -u
 
 features:
 	@bash -o pipefail -c "all=\$$($(call FEATURES,--workspace)) && ours=\$$($(call FEATURES,-p workspace-features)) && \

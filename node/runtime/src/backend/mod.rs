@@ -1,6 +1,6 @@
-//! The traits through which the services reach the rest of the node. `raft/` implements [`Store`], and `cluster/`
-//! implements [`AdminBackend`].
-//! `audit/` implements [`AuditSink`] and [`AuditBackend`]. Tests and the simulator supply their own.
+//! The traits through which the services reach the rest of the node. `alert-raft` implements [`Store`]. In
+//! `alert-node`, `cluster` implements [`AdminBackend`], and `audit` implements [`AuditSink`] and [`AuditBackend`]. Tests
+//! and the simulator supply their own.
 
 #[doc(hidden)]
 pub mod gate;

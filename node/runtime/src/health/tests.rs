@@ -1,4 +1,4 @@
-//! The registry and the supervisor. `api/tests/conditions.rs` tests each row of the table on a cluster.
+//! The registry and the supervisor. `node/tests/scenarios/api/conditions.rs` tests each row on a cluster.
 
 use std::{
     future::pending,
