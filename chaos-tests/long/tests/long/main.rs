@@ -2,21 +2,17 @@
 //! corrupt files, disasters and call histories. Also runs the demo, the guides and the examples.
 
 mod agreements;
-mod audit;
 mod audit_changes;
 mod audit_coverage;
 mod audit_export;
 mod audit_sealing;
 mod balancer;
 mod console;
-mod damaged_log;
 mod damaged_state;
 mod demo;
-mod diag;
 mod disasters;
 mod encrypted_backup;
 mod examples;
-mod exchange;
 mod guides;
 mod health;
 mod histories;
@@ -35,7 +31,6 @@ mod power_loss;
 mod python_partner;
 mod refused_starts;
 mod rejoin;
-mod request_ids;
 mod resuming;
 mod sick_disk;
 mod standard_clients;
@@ -45,7 +40,6 @@ mod tool;
 mod traces;
 mod trust;
 mod undo;
-mod versions;
 mod watch_lists;
 mod wrong_clocks;
 

@@ -2,8 +2,12 @@
 //!
 //! A test here needs no root and takes seconds. Any other belongs in `chaos-tests/long`.
 
+mod audit;
 mod backup;
+mod damaged_log;
+mod diag;
 mod entry_points;
+mod exchange;
 mod fixtures;
 mod formation;
 mod gaps;
@@ -11,6 +15,8 @@ mod http_api;
 mod killed;
 mod readme;
 mod refused_callers;
+mod request_ids;
+mod versions;
 mod visibility;
 
 use alert_process_tests::{curl, desk, pages, probes, stage};
