@@ -1,6 +1,7 @@
 //! Generates `proto/openapi.json` from the routes and the `.proto` files, and checks that the file is current.
 //!
-//! After a change to either, run `UPDATE_OPENAPI=1 .ci/cargo test -p alert-api -p workspace-features --test scenarios openapi`.
+//! After a change to either, run
+//! `UPDATE_OPENAPI=1 .ci/cargo test -p alert-api -p workspace-features --test scenarios openapi`.
 
 use std::{collections::BTreeMap, env, fs};
 
