@@ -81,6 +81,10 @@ impl Config for ClientConfig {
         SectionDoc::of::<ClientTlsSection>("tls"),
     ];
 
+    fn parse(text: &str, origin: &str) -> Result<Self, crate::ConfigError> {
+        crate::load::parse(text, origin)
+    }
+
     fn validate(&self) -> Vec<Fault> {
         let mut faults = Vec::new();
         self.cluster.check_bounds("cluster", &mut faults);

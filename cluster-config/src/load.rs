@@ -26,29 +26,7 @@ pub trait Config: Serialize + DeserializeOwned {
 
     /// Reads and checks a text. `origin` names it in errors. Relative paths stay as they are.
     fn parse(text: &str, origin: &str) -> Result<Self, ConfigError> {
-        let invalid = |mut faults: Vec<Fault>| {
-            faults.sort_by_key(|fault| fault.line.unwrap_or(usize::MAX));
-            ConfigError::Invalid { origin: origin.to_owned(), faults }
-        };
-        let (lines, tables) = Lines::read(text).map_err(|fault| invalid(vec![fault]))?;
-        let mut faults = lines.strangers_and_gaps(&tables, Self::SECTIONS);
-        let strangers: Vec<&str> = faults.iter().map(|fault| fault.path.as_str()).collect();
-        let config = match without(text, &strangers) {
-            Ok(config) => config,
-            // The table has told of strangers and gaps already, better than serde would.
-            Err(_) if !faults.is_empty() => return Err(invalid(faults)),
-            Err(error) => {
-                let mut fault = syntax_fault(text, &error);
-                fault.path = fault.line.and_then(|line| lines.key_on(line)).unwrap_or_default().to_owned();
-                return Err(invalid(vec![fault]));
-            }
-        };
-        faults.extend(
-            Self::validate(&config)
-                .into_iter()
-                .map(|fault| Fault { line: fault.line.or(lines.of(&fault.path)), ..fault }),
-        );
-        if faults.is_empty() { Ok(config) } else { Err(invalid(faults)) }
+        parse(text, origin)
     }
 
     /// Reads and checks a file; relative paths in it start at its directory.
@@ -65,6 +43,31 @@ pub trait Config: Serialize + DeserializeOwned {
     fn to_toml(&self) -> String {
         toml::to_string(self).expect("a configuration has no keys but texts and no value that TOML lacks")
     }
+}
+
+/// [`Config::parse`]. Our own kinds call it from a method of theirs, or each calling crate would compile their parsers.
+pub(crate) fn parse<C: Config>(text: &str, origin: &str) -> Result<C, ConfigError> {
+    let invalid = |mut faults: Vec<Fault>| {
+        faults.sort_by_key(|fault| fault.line.unwrap_or(usize::MAX));
+        ConfigError::Invalid { origin: origin.to_owned(), faults }
+    };
+    let (lines, tables) = Lines::read(text).map_err(|fault| invalid(vec![fault]))?;
+    let mut faults = lines.strangers_and_gaps(&tables, C::SECTIONS);
+    let strangers: Vec<&str> = faults.iter().map(|fault| fault.path.as_str()).collect();
+    let config = match without(text, &strangers) {
+        Ok(config) => config,
+        // The table has told of strangers and gaps already, better than serde would.
+        Err(_) if !faults.is_empty() => return Err(invalid(faults)),
+        Err(error) => {
+            let mut fault = syntax_fault(text, &error);
+            fault.path = fault.line.and_then(|line| lines.key_on(line)).unwrap_or_default().to_owned();
+            return Err(invalid(vec![fault]));
+        }
+    };
+    faults.extend(
+        C::validate(&config).into_iter().map(|fault| Fault { line: fault.line.or(lines.of(&fault.path)), ..fault }),
+    );
+    if faults.is_empty() { Ok(config) } else { Err(invalid(faults)) }
 }
 
 /// Reads `text` as if it did not hold the keys of `strangers`, so that what else is wrong shows too.
@@ -87,5 +90,6 @@ fn without<C: Config>(text: &str, strangers: &[&str]) -> Result<C, toml::de::Err
         });
         parent.and_then(|parent| parent.remove(key));
     }
-    table.try_into()
+    // `Table::try_into` would compile a second parser of `C`.
+    toml::from_str(&table.to_string())
 }

@@ -133,6 +133,10 @@ impl Config for NodeConfig {
         SectionDoc::of::<LogSection>("log"),
     ];
 
+    fn parse(text: &str, origin: &str) -> Result<Self, crate::ConfigError> {
+        crate::load::parse(text, origin)
+    }
+
     fn validate(&self) -> Vec<Fault> {
         validate::faults_of(self)
     }
