@@ -4,14 +4,46 @@ use std::time::Duration;
 
 use alert_client::{codes, pb, present, tonic::Code};
 
+use super::exchange::if_supported;
 use crate::{App, output::say, preview::batch};
 
 /// The look-up must not hold up a cancellation.
 const DEADLINE: Duration = Duration::from_secs(2);
 const HITS_MAX: usize = 100;
+const ALERTS_SHOWN_MAX: usize = 20;
+
+/// For alerts that are about to be cancelled or erased.
+pub async fn describe(app: &App, alert_ids: &[String]) -> Vec<String> {
+    let mut lines = list(app, alert_ids).await;
+    if app.is_attended() {
+        lines.extend(preview(app, alert_ids).await);
+    }
+    lines
+}
+
+/// For a run that is about to be undone. A failure is a warning, because it must not stop the undo.
+pub async fn describe_undo(app: &App, run_id: &str) -> Vec<String> {
+    let (mut page_token, mut ids, mut failure) = (Vec::new(), Vec::new(), None);
+    loop {
+        let request = pb::HitsOfUndoRequest { run_id: run_id.into(), page_token, ..Default::default() };
+        let page = if_supported(app.client.hits_of_undo(request).await).unwrap_or_else(|error| {
+            failure = Some(format!("warning: failed to look for open hits: {error}"));
+            Default::default()
+        });
+        ids.extend(page.alert_ids);
+        page_token = page.next_page_token;
+        if page_token.is_empty() {
+            break;
+        }
+    }
+    let mut lines = list(app, &ids[..ids.len().min(ALERTS_SHOWN_MAX)]).await;
+    lines.extend((!ids.is_empty()).then(|| format!("warning: {}", summary(ids.len()))));
+    lines.extend(failure);
+    lines
+}
 
 /// One line for each open hit. After a failure it warns, and looks no further.
-pub async fn describe(app: &App, alert_ids: &[String]) -> Vec<String> {
+async fn list(app: &App, alert_ids: &[String]) -> Vec<String> {
     let (client, mut lines) = (app.client.with_deadline(DEADLINE), Vec::new());
     for alert_id in alert_ids {
         let request = pb::ListHitsRequest { alert_id: alert_id.clone(), ..Default::default() };
@@ -27,9 +59,6 @@ pub async fn describe(app: &App, alert_ids: &[String]) -> Vec<String> {
         };
         lines.extend(all.hits.iter().filter_map(line));
         lines.extend((!all.next_page_token.is_empty()).then(|| format!("OPEN HITS on {alert_id}: there may be more")));
-    }
-    if app.is_attended() {
-        lines.extend(preview(app, alert_ids).await);
     }
     lines
 }
@@ -52,7 +81,7 @@ fn line(hit: &pb::Hit) -> Option<String> {
     Some(present::one_line(&format!("OPEN HIT {id} on {alert_id}: {outcome}, reported {at} by {by}")).into_owned())
 }
 
-/// For the summary of a sync, or before an import or sync.
+/// For the summary of a sync, or before an import, sync or undo.
 pub fn summary(alerts: usize) -> String {
     format!("{alerts} of these alerts have open hits, whose reporters get a notice; run: alertctl hit list")
 }

@@ -10,7 +10,7 @@ use alert_client::{
 use clap::Args;
 use indicatif::ProgressBar;
 
-use super::revert;
+use super::{open_hits, revert};
 use crate::{
     App,
     exit::{Exit, Failure},
@@ -83,6 +83,9 @@ pub async fn run(app: &App, Undo { run, dry_run }: Undo) -> Result<Exit, Failure
             "warning: run {} came later. If its file repeats lines of this run, they are undone too: import or sync it again.",
             later.id
         ));
+    }
+    if found.is_some() {
+        open_hits::describe_undo(app, &run_id).await.iter().for_each(say);
     }
     if let Some(run) = found.map(|at| all.runs[at].clone()).filter(|_| !dry_run) {
         app.confirm(&format!(

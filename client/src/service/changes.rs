@@ -13,6 +13,8 @@ calls! {
     write undo(UndoRequest) -> UndoResponse;
     /// Says what `undo` would do for one page.
     scan preview_undo(PreviewUndoRequest) -> UndoResponse;
+    /// Says on which alerts of one page `undo` would notify the reporter of a hit.
+    scan hits_of_undo(HitsOfUndoRequest) -> AlertsWithHits;
     /// Says what alerts were before an import or sync.
     read before_run(BeforeRunRequest) -> AlertsBeforeRun;
     /// Returns one alert to the content of an earlier version. Needs feature version 5.

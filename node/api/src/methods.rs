@@ -79,7 +79,7 @@ const UNARY: &[Row] = handlers! { single:
     QuotaService { put get }
     RecoveryService { accept_loss }
     RestrictionService { list }
-    RevertService { revert before_run }
+    RevertService { revert before_run hits_of_undo }
     RuleService { put get }
     SearchService { search }
     SharingService { list_recipients list_comparisons }

@@ -40,6 +40,8 @@ pub const LOST_CHARACTERS: &str = "LOST_CHARACTERS";
 pub const SPREADSHEET_NUMBER: &str = "SPREADSHEET_NUMBER";
 /// The alert is stored with the restriction of another alert that has its reference or subject; always a warning.
 pub const HELD_BACK: &str = "HELD_BACK";
+/// Other alerts on the subject lack the new restriction, or the node could not look for them; always a warning.
+pub const STILL_SHOWN: &str = "STILL_SHOWN";
 /// The write has ended or changed an alert with open hits, whose reporters get a notice; always a warning.
 pub const OPEN_HITS: &str = "OPEN_HITS";
 /// The two-officer rule covers the write, so it must be drafted, submitted and approved.

@@ -115,3 +115,20 @@ async fn an_entry_that_is_off_its_list_for_a_day_stays_blocked_until_the_bureau_
     let row = Vec::from_iter(listed.lines().last().unwrap().split_whitespace());
     assert_eq!((desk.run("bureau", &["lift", row[0], row[1]]).code, is_shown()), (0, true));
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_undo_first_lists_the_open_hits_whose_reporters_it_notifies() {
+    let cluster = LocalCluster::builder().nodes(1).start().await.unwrap();
+    let desk = Desk::new(&cluster);
+    until_shown(&desk, "bureau", "restrictions", "RESTRICTION").await;
+    let run = |role, line: &str| desk.run(role, &Vec::from_iter(line.split_whitespace()));
+    let imported = run("bureau", &format!("import {}", list(&desk, &[(1, "Harrowgill")]))).talk;
+    let (run_id, id) = (imported.split_whitespace().last().unwrap(), only_id(&desk));
+    assert!(!run("bureau", &format!("undo {run_id} --dry-run")).talk.contains("open hits"));
+    run("search", &format!("hit report {id} --version 1 --search-id {id} --outcome not-possible --reason left"));
+    for flag in ["--dry-run", "--yes"] {
+        let ran = says(run("bureau", &format!("undo {run_id} {flag}")), 0, "1 of these alerts have open hits");
+        says(ran, 0, &format!(" on {id}: not-possible"));
+    }
+    assert!(!run("bureau", &format!("undo {run_id} --yes")).talk.contains("open hits"));
+}

@@ -55,6 +55,7 @@ pub static ROUTES: &[Route] = &[
     Route { path: "/v1/changes/preview-undo", operation: &op::PREVIEW_UNDO },
     Route { path: "/v1/changes/undo", operation: &op::UNDO },
     Route { path: "/v1/changes/before-run", operation: &op::BEFORE_RUN },
+    Route { path: "/v1/changes/hits-of-undo", operation: &op::HITS_OF_UNDO },
     Route { path: "/v1/changes/revert", operation: &op::REVERT },
     Route { path: "/v1/approval/draft-change", operation: &op::DRAFT_CHANGE },
     Route { path: "/v1/approval/rule", operation: &op::GET_APPROVAL_RULE },

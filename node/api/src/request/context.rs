@@ -286,6 +286,7 @@ public_requests! {
     ListRestrictionsRequest;
     RevertRequest;
     BeforeRunRequest;
+    HitsOfUndoRequest;
     DraftChangeRequest |asked| {
         let expected_version = asked.expected_version;
         Self { alert: strip(&asked.alert), expected_version, ..Self::default() }

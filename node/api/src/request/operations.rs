@@ -109,6 +109,7 @@ operations! {
     LIST_RESTRICTIONS = "RestrictionService"/"List", "list-restrictions", LINEARIZABLE, BUREAU;
     REVERT = "RevertService"/"Revert", "revert", Kind::Write, BUREAU;
     BEFORE_RUN = "RevertService"/"BeforeRun", "before-run", LINEARIZABLE, BUREAU;
+    HITS_OF_UNDO = "RevertService"/"HitsOfUndo", "hits-of-undo", LINEARIZABLE, BUREAU;
     DRAFT_CHANGE = "ApprovalService"/"DraftChange", "draft-change", Kind::Write, BUREAU;
     GET_APPROVAL_RULE = "ApprovalService"/"GetRule", "get-approval-rule", LINEARIZABLE, COUNTERS;
     PUT_APPROVAL_RULE = "ApprovalService"/"PutRule", "put-approval-rule", Kind::Write, POLICY;
@@ -255,6 +256,7 @@ impl Operation {
             &PREVIEW_ALERTS,
             &PREVIEW_UNDO,
             &BEFORE_RUN,
+            &HITS_OF_UNDO,
         ];
         if !matches!(self.kind, Kind::Read(_)) || self.outlives_agreement() || self.is_one_of(&without_alerts) {
             GapScope::None

@@ -40,6 +40,35 @@ async fn only_its_bureau_learns_of_a_restriction_that_outlasts_an_alert() {
 }
 
 #[tokio::test]
+async fn a_restriction_names_the_alerts_on_its_subject_that_it_misses() {
+    let (leader, mut ids) = (current(), Vec::new());
+    for reference in ["G/1", "G/2", "G/3"] {
+        let mut alert = person(1, "arrest");
+        alert.core.as_mut().unwrap().source.as_mut().unwrap().reference = reference.into();
+        ids.push(call(&leader, nca(), pb::CreateRequest::new(alert)).await.unwrap().alert_id);
+    }
+    leader.cancel(&ids[0]);
+    let follower = leader.follower();
+    let block = async |caller, alert_id: &String| {
+        let (kind, decision) = (pb::RestrictionKind::Blocked.into(), "order".into());
+        let restriction = Some(pb::Restriction { kind, decision, requested_by: "court".into(), ..Default::default() });
+        let request = pb::RestrictRequest { alert_id: alert_id.clone(), restriction, ..Default::default() };
+        call(&follower, caller, request).await.map(|it| it.warnings)
+    };
+    assert_eq!(block(caller(Role::Bureau, "met"), &ids[0]).await.unwrap_err(), "NOT_FOUND");
+    assert_eq!(block(nca(), &ids[0]).await.unwrap_err(), "WRONG_STATE");
+    let warnings = block(nca(), &ids[1]).await.unwrap();
+    assert!(
+        warnings[0].code == "STILL_SHOWN" && warnings[0].message.ends_with(&format!(": {}", ids[2])),
+        "{warnings:?}"
+    );
+    assert_eq!(block(nca(), &ids[0]).await.unwrap_err(), "WRONG_STATE");
+    for id in [&ids[2], &ids[0]] {
+        assert_eq!(block(nca(), id).await, Ok(Vec::new()));
+    }
+}
+
+#[tokio::test]
 async fn a_revert_needs_the_owner_an_earlier_version_and_the_feature_version() {
     let leader = current();
     let (alert_id, follower) = (leader.create(1, "arrest"), leader.follower());

@@ -1,14 +1,16 @@
 //! Finds stored alerts that are similar to a new one. The result warns the creator and never blocks the write.
 
+use std::collections::BTreeSet;
+
 use super::{
-    Normaliser, SearchAnswer, SearchLimits, identifier,
+    Normaliser, SearchAnswer, SearchLimits, held, identifier,
     index::form::{self, NameForm},
     query::{Gap, Leg, NumberQuery, ParsedQuery, PersonQuery},
     run::run,
     session::LabelSource,
 };
 use crate::{
-    alert::Viewer,
+    alert::{AlertId, RuleSet, Viewer},
     pb,
     search::normalise::date::{BirthDate, Date},
     state::{View, ViewError},
@@ -27,7 +29,23 @@ pub fn duplicates(
     profile: &pb::SearchProfile,
 ) -> Result<SearchAnswer, ViewError> {
     let limits = SearchLimits { except: alert.id.parse().ok(), ..Default::default() };
-    run(view, &query(alert, normaliser), viewer, labels, profile, limits)
+    run(view, &query(alert, normaliser, PARTS_MAX), viewer, labels, profile, limits)
+}
+
+/// The alerts, in any state and whoever may see them, that may share a name or a number with `alert`. No budget applies.
+pub(crate) fn namesakes(
+    view: &dyn View,
+    alert: &pb::Alert,
+    normaliser: Normaliser,
+    viewer: &Viewer,
+    rules: &RuleSet,
+) -> Result<BTreeSet<AlertId>, ViewError> {
+    let mut query = query(alert, normaliser, usize::MAX);
+    for person in &mut query.persons {
+        (person.birth_date, person.gender, person.with_coincidences) = (Date::UNKNOWN, 0, true);
+        person.nationalities.clear();
+    }
+    held::candidates(view, &[query], viewer, rules)
 }
 
 /// The parts of `alert` that it is compared by, and no others: of victims, descriptions and notes there is nothing in it.
@@ -68,13 +86,13 @@ pub fn compared_by(alert: &pb::Alert) -> pb::Alert {
 }
 
 /// The alert as a query for alerts like it.
-fn query(alert: &pb::Alert, normaliser: Normaliser) -> ParsedQuery {
+fn query(alert: &pb::Alert, normaliser: Normaliser, parts_max: usize) -> ParsedQuery {
     let identifiers = identifier::identifiers(alert, normaliser);
     let mut forms = Vec::from_iter(alert.identities.iter().flat_map(|section| form::name_forms(section, normaliser)));
     forms.sort_by_key(|form| form.is_generated);
-    let is_cut = identifiers.len().max(forms.len()) > PARTS_MAX;
+    let is_cut = identifiers.len().max(forms.len()) > parts_max;
     let gaps = is_cut.then(|| Gap::always("check fewer names and numbers at a time")).into_iter().collect();
-    let numbers = identifiers.into_iter().take(PARTS_MAX).flat_map(|identifier| {
+    let numbers = identifiers.into_iter().take(parts_max).flat_map(|identifier| {
         let whole = NumberQuery {
             kinds: vec![identifier.kind],
             only_leg: true,
@@ -86,7 +104,7 @@ fn query(alert: &pb::Alert, normaliser: Normaliser) -> ParsedQuery {
         };
         [whole.clone()].into_iter().chain(identifier.parts.into_iter().map(move |part| whole.for_part(part)))
     });
-    let persons = forms.into_iter().take(PARTS_MAX).map(person);
+    let persons = forms.into_iter().take(parts_max).map(person);
     ParsedQuery { normaliser, numbers: numbers.collect(), persons: persons.collect(), gaps, ..Default::default() }
 }
 
@@ -117,17 +135,22 @@ mod tests {
     #[test]
     fn names_beyond_the_limit_are_a_gap() {
         let mut alert = Generator::new(3).person(1);
-        assert!(query(&alert, Normaliser::default()).gaps.is_empty());
+        assert!(query(&alert, Normaliser::default(), PARTS_MAX).gaps.is_empty());
         let identities = &mut alert.identities.as_mut().unwrap().identities;
         identities.resize(PARTS_MAX + 1, identities[0].clone());
-        assert!(query(&alert, Normaliser::default()).gaps[0].is_certain);
+        assert!(query(&alert, Normaliser::default(), PARTS_MAX).gaps[0].is_certain);
     }
 
     #[test]
     fn the_parts_that_an_alert_is_compared_by_ask_the_same_as_the_whole() {
         let (generator, normaliser) = (Generator::new(3), Normaliser::default());
         for alert in (0..500).flat_map(|number| [generator.person(number), generator.object(number)]) {
-            assert_eq!(query(&compared_by(&alert), normaliser), query(&alert, normaliser), "{:?}", alert.core);
+            assert_eq!(
+                query(&compared_by(&alert), normaliser, PARTS_MAX),
+                query(&alert, normaliser, PARTS_MAX),
+                "{:?}",
+                alert.core
+            );
         }
     }
 }

@@ -111,7 +111,7 @@ pub(crate) fn victims(alert: &pb::Alert) -> impl Iterator<Item = pb::Alert> {
 }
 
 /// The alerts of which some version may match. No budget applies, so none is left out.
-fn candidates(
+pub(super) fn candidates(
     view: &dyn View,
     queries: &[ParsedQuery],
     viewer: &Viewer,

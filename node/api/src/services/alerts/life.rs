@@ -1,11 +1,7 @@
 //! Lifecycle writes: those that leave an alert's content unchanged.
 
 use alert_core::{
-    alert::{
-        AlertId, canonicalise_owner,
-        rules::lists,
-        validate::{validate_owner, validate_restriction},
-    },
+    alert::{AlertId, canonicalise_owner, rules::lists, validate::validate_owner},
     pb,
     state::command::Command,
 };
@@ -125,33 +121,6 @@ pub(crate) fn cancellation(request: &pb::CancelRequest, here: &Reading, by: Stri
     }
     let reason = known("reason", lists::DELETION_REASON, reason, &here.rules)?.into();
     Ok((Command::Cancel { id, expected_version: request.expected_version, reason, by }, Vec::new()))
-}
-
-impl Operate for pb::RestrictRequest {
-    const OPERATION: &'static Operation = &operations::RESTRICT;
-    type Reply = pb::WriteResponse;
-
-    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        let id = parse_id("alert_id", &self.alert_id)?;
-        let mut restriction = self.restriction.clone().ok_or_else(|| {
-            ApiError::field(
-                "restriction",
-                "REQUIRED",
-                "a restriction is required: its kind (suspended, blocked or flagged), where it applies and why",
-            )
-        })?;
-        if restriction.requested_by.is_empty() {
-            restriction.requested_by = officer(call);
-        }
-        api.change_and_warn(call, |here| {
-            let restriction = here.canonical(&restriction);
-            let faults = validate_restriction(&restriction, &here.rules, here.now_ms);
-            let warnings = ApiError::unless_valid(ErrorCode::RequestInvalid, "restriction", faults)?;
-            let (expected_version, restriction) = (self.expected_version, restriction.encode_to_vec());
-            Ok((Command::Restrict { id, expected_version, restriction }, warnings))
-        })
-        .await
-    }
 }
 
 impl Operate for pb::TransferOwnerRequest {

@@ -1,22 +1,27 @@
-//! Lists the register of restrictions.
+//! Restricts an alert, and lists the register of restrictions.
 
 use alert_core::{
-    alert::AlertId,
+    alert::{
+        AlertId,
+        fault::{STILL_SHOWN, warning},
+        validate::validate_restriction,
+    },
     pb::{self, restriction_service_server::RestrictionService},
     state::{
         RESTRICTIONS_LEVEL,
-        restrictions::{is_migrating, scan_entries},
+        command::Command,
+        restrictions::{is_migrating, scan_entries, uncovered},
     },
 };
 use prost::Message;
 
-use super::{Page, Room, service};
+use super::{Page, Room, officer, service};
 use crate::{
     admission::Class,
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
         read::Reading,
-        redact::{given, told_of},
+        redact::{given, parse_id, told_of},
         unary::{Api, Operate},
         worker::Gone,
     },
@@ -24,9 +29,73 @@ use crate::{
     services::exchange::require_level,
 };
 
+const IDS_SHOWN_MAX: usize = 10;
+
 service! {
     RestrictionService {
         list(ListRestrictionsRequest) -> RestrictedAlerts;
+    }
+}
+
+impl Operate for pb::RestrictRequest {
+    const OPERATION: &'static Operation = &operations::RESTRICT;
+    type Reply = pb::WriteResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        let id = parse_id("alert_id", &self.alert_id)?;
+        let mut restriction = self.restriction.clone().ok_or_else(|| {
+            ApiError::field(
+                "restriction",
+                "REQUIRED",
+                "a restriction is required: its kind (suspended, blocked or flagged), where it applies and why",
+            )
+        })?;
+        if restriction.requested_by.is_empty() {
+            restriction.requested_by = officer(call);
+        }
+        let here = api.here(call).await?;
+        let has_ended = api.find(&here, id)?.is_some_and(|it| {
+            [pb::AlertState::Expired, pb::AlertState::Deleted].map(i32::from).contains(&it.stored.header.state)
+        });
+        // The caller may hold the old id of an entry that its list has renumbered.
+        let successors = if has_ended { api.uncovered(call, id, &restriction).await? } else { None };
+        let judge = |here: &Reading| {
+            let restriction = here.canonical(&restriction);
+            let faults = validate_restriction(&restriction, &here.rules, here.now_ms);
+            let warnings = ApiError::unless_valid(ErrorCode::RequestInvalid, "restriction", faults)?;
+            if let Some(ids) = successors {
+                let message = format!("the alert has ended, but others have its subject; restrict them first: {ids}");
+                return Err(ApiError::new(ErrorCode::WrongState, message));
+            }
+            let (expected_version, restriction) = (self.expected_version, restriction.encode_to_vec());
+            Ok((Command::Restrict { id, expected_version, restriction }, warnings))
+        };
+        let mut response = api.change_and_warn(call, judge).await?;
+        let message = match api.uncovered(call, id, &restriction).await {
+            Ok(ids) => {
+                ids.map(|ids| format!("other alerts on this subject are not restricted; restrict them too: {ids}"))
+            }
+            Err(error) => {
+                Some(format!("failed to look for other alerts on this subject; search for them: {}", error.message))
+            }
+        };
+        response.warnings.extend(message.map(|it| warning("alert", STILL_SHOWN, it)));
+        Ok(response)
+    }
+}
+
+impl Api {
+    /// The ids of the [`uncovered`] alerts, for a message.
+    async fn uncovered(&self, call: &Call, id: AlertId, restriction: &pb::Restriction) -> ApiResult<Option<String>> {
+        let here = self.here(call).await?;
+        let restriction = here.canonical(restriction);
+        let work = move |it: &Reading, _: &Gone| {
+            Ok(uncovered(&*it.handle.view, (&it.rules, it.normaliser), &it.viewer, id, &restriction, it.now_ms)?)
+        };
+        let (_, ids) = self.work_on(call, Class::Search, here, work).await?;
+        let mut names = Vec::from_iter(ids.iter().take(IDS_SHOWN_MAX).map(AlertId::to_string));
+        names.extend((ids.len() > IDS_SHOWN_MAX).then(|| format!("and {} more", ids.len() - IDS_SHOWN_MAX)));
+        Ok((!ids.is_empty()).then(|| names.join(", ")))
     }
 }
 

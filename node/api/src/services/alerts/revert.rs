@@ -34,6 +34,7 @@ service! {
     RevertService {
         revert(RevertRequest) -> WriteResponse;
         before_run(BeforeRunRequest) -> AlertsBeforeRun;
+        hits_of_undo(HitsOfUndoRequest) -> AlertsWithHits;
     }
 }
 

@@ -4,10 +4,11 @@ use alert_core::{
     alert::{AlertId, time::from_ms},
     pb::{self, UndoStatus},
     state::{
-        RUNS_LEVEL, View,
+        Hits, Notified, RUNS_LEVEL, View,
         command::{Answer, Command, Outcome, Rejection},
         read_label,
         runs::{Run, read_lacking_parts, scan_run, scan_runs},
+        scan_hits,
     },
 };
 use futures::future::try_join_all;
@@ -18,7 +19,7 @@ use crate::{
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
         read::Reading,
-        redact::parse_id,
+        redact::{parse_id, told_of},
         unary::{Api, Operate},
         worker::Gone,
         write::changed,
@@ -177,5 +178,36 @@ impl Operate for pb::PreviewUndoRequest {
         };
         let (reading, found) = api.work_on(call, Class::Batch, reading, work).await?;
         Ok(pb::UndoResponse { answer: Some(api.disclose(call, &reading, disclosures(&found.preview)).await?), ..found })
+    }
+}
+
+impl Operate for pb::HitsOfUndoRequest {
+    const OPERATION: &'static Operation = &operations::HITS_OF_UNDO;
+    type Reply = pb::AlertsWithHits;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        let (reading, worker) = (api.reading(call, self.read.as_ref()).await?, api.clone());
+        let (reading, alerts) = Alerts::read(api, call, reading, &self.run_id, &self.page_token).await?;
+        let next_page_token = alerts.next_page_token.clone();
+        let work = move |state: &Reading, _: &Gone| {
+            let (mut has_hits, mut ids) = (false, Vec::new());
+            for id in &alerts.ids {
+                scan_hits(&*state.handle.view, Hits::Of(*id), None, |_| -> ApiResult<bool> {
+                    has_hits = true;
+                    Ok(false)
+                })?;
+            }
+            // Most pages have none, and need no preview.
+            if has_hits {
+                let found = worker.preview(state, alerts.ids.iter().map(|id| alerts.command(*id)).collect())?;
+                for done in found.answers.iter().flatten() {
+                    ids.extend((Notified::by(&found.after, done)?.hits > 0).then_some(done.id));
+                }
+            }
+            Ok(ids)
+        };
+        let (reading, ids) = api.work_on(call, Class::Batch, reading, work).await?;
+        let answer = Some(api.disclose(call, &reading, ids.iter().copied().map(told_of).collect()).await?);
+        Ok(pb::AlertsWithHits { answer, alert_ids: ids.iter().map(AlertId::to_string).collect(), next_page_token })
     }
 }

@@ -83,6 +83,13 @@ pub fn is_over(restriction: &pb::Restriction, now_ms: u64) -> bool {
     span(restriction).is_none_or(|(_, until)| until.is_some_and(|until| until <= now_ms))
 }
 
+/// True if `own` does all that `other` does, in each of its territories. Their times do not count.
+pub(crate) fn covers(own: &pb::Restriction, other: &pb::Restriction) -> bool {
+    use pb::RestrictionKind::{Blocked, Flagged};
+    let is_as_wide = own.territories.is_empty() || territories(own).is_superset(&territories(other));
+    own.kind() == Blocked || other.kind() != Blocked && is_as_wide && (own.kind() != Flagged || other.kind() == Flagged)
+}
+
 fn is_in_effect(restriction: &pb::Restriction, now_ms: u64) -> bool {
     span(restriction).is_some_and(|(from, until)| from <= now_ms && until.is_none_or(|until| now_ms < until))
 }

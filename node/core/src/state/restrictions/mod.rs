@@ -5,17 +5,20 @@
 //!
 //! * `entry`: the stored form and its index
 //! * `inherit`: gives new content the restrictions of the entries that it matches
+//! * `uncovered`: finds the stored alerts that a new restriction misses
 //! * `migration`: registers the restrictions of earlier feature versions
 
 mod entry;
 mod inherit;
 pub(super) mod migration;
+mod uncovered;
 
 use entry::Scope;
 pub use entry::{Entry, scan_entries};
 pub(super) use inherit::Inherited;
 use inherit::are_held_elsewhere;
 pub use migration::is_running as is_migrating;
+pub use uncovered::uncovered;
 
 use super::{
     RESTRICTIONS_LEVEL, View, ViewError,

@@ -14,7 +14,7 @@ use crate::state::{
     command::Rejection,
     exchange::{ExchangeCommand, Incoming},
     full_hash, next_due_ms, read_version,
-    restrictions::{has_inherited, scan_entries},
+    restrictions::{has_inherited, scan_entries, uncovered},
 };
 
 const NAMES: [&str; 4] = ["Harrowgill", "Sampleton", "Oxenbourne", "Quillfeather"];
@@ -60,6 +60,14 @@ impl Store {
         let is_restricted = !self.lifecycle(number).restrictions.is_empty();
         assert_eq!(has_inherited(&self.view, id(number), 1).unwrap(), is_restricted);
         is_restricted
+    }
+
+    fn uncovered(&self, by: &str, number: u8, kind: pb::RestrictionKind) -> Vec<u8> {
+        let rules = crate::state::read_rules(&self.view).unwrap().unwrap();
+        let viewer = crate::alert::Viewer::of_authority(bureau(by), None, &rules);
+        let restriction = pb::Restriction { kind: kind.into(), ..Default::default() };
+        let found = uncovered(&self.view, (&rules, Default::default()), &viewer, id(number), &restriction, self.now_ms);
+        found.unwrap().iter().map(|it| it.as_bytes()[0]).collect()
     }
 
     fn pass_days(&mut self, days: u64) {
@@ -136,6 +144,72 @@ fn a_restore_keeps_the_restriction_of_an_ended_alert() {
     let later = vec![cancel(1), restrict(1, pb::RestrictionKind::Blocked)];
     assert_eq!(store.drop_later(Some(bureau("nca")), later), ["cancellations", "restrictions"]);
     assert!(store.holds_back(2, &listed(1, 1, 2)));
+}
+
+#[test]
+fn a_restore_from_before_the_upgrade_gets_the_feature_version_only_if_a_kept_change_needs_it() {
+    let (block, rule) =
+        (restrict(1, pb::RestrictionKind::Blocked), Command::PutApprovalRule { categories: ["missing".into()].into() });
+    for (later, level) in [(vec![], 4), (vec![block], 5), (vec![rule], 5)] {
+        let mut store = Store::following(4);
+        store.run(import(1, &listed(1, 1, 1))).unwrap();
+        let kept =
+            store.drop_later(Some(bureau("nca")), [vec![Command::Enable { level: 5 }, cancel(1)], later].concat());
+        assert_eq!((kept.len(), crate::state::read_command_level(&store.view).unwrap()), (level as usize - 3, level));
+        assert_eq!(
+            crate::state::approval::read_rule(&store.view).unwrap().contains("missing"),
+            kept.contains(&"rules")
+        );
+        store.pass_days(0);
+        assert_eq!(store.holds_back(2, &listed(2, 1, 1)), kept.contains(&"restrictions"));
+    }
+}
+
+#[test]
+fn every_stored_alert_on_the_subject_that_lacks_the_restriction_is_found() {
+    use pb::RestrictionKind::{Blocked, Flagged, Suspended};
+    let mut store = Store::following(5);
+    let by_name = |number, change: &dyn Fn(&mut pb::Alert)| {
+        let mut alert = listed(number, 1, 1);
+        alert.identities.as_mut().unwrap().identities[0].documents.clear();
+        change(&mut alert);
+        alert
+    };
+    let mut by_number = listed(3, 1, 1);
+    by_number.identities.as_mut().unwrap().identities[0].names[0].parts[1].text = NAMES[2].into();
+    let starts = Some(from_ms(store.now_ms + DAY_MS));
+    let alerts = [
+        listed(1, 1, 1),
+        by_name(2, &|it| it.identities.as_mut().unwrap().identities[0].names[0].parts[1].text = "SÁMPLETON".into()),
+        by_number,
+        by_name(4, &|it| core(it).valid_from = starts),
+        by_name(5, &|it| core(it).category = code("category", "discreet-check")),
+        by_name(6, &|it| core(it).source.as_mut().unwrap().system = "UK-OTHER".into()),
+        by_name(7, &|_| {}),
+    ];
+    (1..).zip(&alerts).for_each(|(number, it)| _ = store.run(create_alert(number, it)).unwrap());
+    // More namesakes than a search shows.
+    for number in 20..250 {
+        let born = |it: &mut pb::Alert| {
+            it.identities.as_mut().unwrap().identities[0].birth_dates[0].year = Some(1910 + u32::from(number % 40));
+        };
+        store.run(create_alert(number, &by_name(number, &born))).unwrap();
+    }
+    store.run(create_draft(8, &by_name(8, &|_| {}))).unwrap();
+    [cancel(7), cancel(1)].into_iter().for_each(|it| _ = store.run(it).unwrap());
+    assert_ne!(store.state(4), pb::AlertState::Active);
+    assert_eq!([Blocked, Flagged].map(|it| store.uncovered("nca", 1, it)), [vec![2, 3, 4, 5], vec![2, 3, 4]]);
+    assert_eq!(store.uncovered("met", 1, Blocked), [0; 0]);
+
+    for (number, kind) in [(2, Blocked), (3, Suspended), (4, Flagged)] {
+        store.run(restrict(number, kind)).unwrap();
+    }
+    assert_eq!(
+        [Blocked, Suspended, Flagged].map(|it| store.uncovered("nca", 1, it)),
+        [vec![3, 4, 5], vec![4, 5], vec![]]
+    );
+    store.lift_block(2);
+    assert_eq!(store.uncovered("nca", 1, Flagged), [2]);
 }
 
 #[test]
@@ -426,7 +500,11 @@ proptest! {
                     let with_content = expected_version - u64::from(store.lifecycle(target).tombstone.is_some());
                     let content = read_version(&store.view, id(target), with_content).unwrap().unwrap();
                     let order = Orders(Orders::keys(content.to_alert().unwrap()).into());
-                    // A restriction leaves the stored alerts to the bureau.
+                    // A restriction leaves the stored alerts to the bureau, and names those on its subject.
+                    let named = store.uncovered("nca", target, pb::RestrictionKind::Blocked);
+                    named.into_iter().for_each(|it| store.put_block(it));
+                    let subject = Orders([Orders::keys(content.to_alert().unwrap())[1].clone()].into());
+                    assert!(subject.covered(&store, &alerts).into_iter().all(|it| store.is_blocked(it)));
                     order.covered(&store, &alerts).into_iter().for_each(|it| store.put_block(it));
                     orders.0.extend(order.0);
                 }),
