@@ -15,7 +15,7 @@ use crate::{
     pb,
     search::subject_keys::SubjectKeys,
     state::{
-        Meta, View, ViewError,
+        APPROVAL_LEVEL, Meta, View, ViewError,
         alerts::{Loaded, ends_ms},
         approval,
         commands::additions::IMPORTED,
@@ -41,7 +41,8 @@ impl LaterLog<'_> {
             steps.push(("exchange".into(), (is_mixed, Step::ExchangeRules(new_rules.exchange().clone()))));
         }
         let (rule, new_rule) = (approval::read_rule(base)?, approval::read_rule(latest)?);
-        if !new_rule.is_subset(&rule) {
+        // A state from before the rule's feature version must not store it.
+        if !new_rule.is_subset(&rule) && read_command_level(base)? >= APPROVAL_LEVEL {
             steps.push(("approval".into(), (false, Step::ApprovalRule(&rule | &new_rule))));
         }
         let audiences = Audiences::read([(base, &rules); 2], at_ms)?;
@@ -64,10 +65,8 @@ impl LaterLog<'_> {
         steps.extend(revoked.into_iter().map(|(serial, issuer)| (serial, (false, Step::Revoke(issuer)))));
         let barred = &read_barred(latest)? - &read_barred(base)?;
         steps.extend(barred.into_iter().map(|id| (format!("node {id}"), (false, Step::Bar(id)))));
-        let level = read_command_level(latest)?;
-        let describe = |(name, (is_mixed, step))| {
-            Ok(Withdrawal { detail: self.detail(&step)?, name, is_mixed, step, at_ms, level })
-        };
+        let describe =
+            |(name, (is_mixed, step))| Ok(Withdrawal { detail: self.detail(&step)?, name, is_mixed, step, at_ms });
         steps.into_iter().map(describe).collect()
     }
 

@@ -11,13 +11,13 @@ use crate::{
     },
     pb,
     state::{
-        APPROVAL_LEVEL, Caches, RESTRICTIONS_LEVEL, View, ViewError, Write, alerts, approval,
+        Caches, View, ViewError, Write, alerts, approval,
         commands::{
             policy::{put_rules, store_agreement, version_of},
             sources,
         },
         context::{Applied, Context, Refusal, undecodable},
-        exchange, level, read_agreement, restrictions, revocations, rule_kind,
+        exchange, read_agreement, restrictions, revocations, rule_kind,
         writer::Writer,
     },
 };
@@ -60,8 +60,6 @@ pub struct Withdrawal {
     pub is_mixed: bool,
     pub(super) step: Step,
     pub(super) at_ms: u64,
-    /// The feature version that the cluster had reached.
-    pub(super) level: u32,
 }
 
 impl Withdrawal {
@@ -76,7 +74,6 @@ impl Withdrawal {
         }]
     }
 
-    /// A state from before an upgrade gets the feature version that the change needs.
     fn store(&self, step: &mut Context<'_, '_>) -> Applied<()> {
         // Its parent's cancellation, or that of another epoch, may have come first.
         if let Step::Content(id, _) | Step::Restrict(id, _) | Step::Cancel { id, .. } = self.step
@@ -84,9 +81,7 @@ impl Withdrawal {
         {
             if let Step::Restrict(_, restriction) = &self.step
                 && alerts::load(step.writer, id)?.is_some()
-                && self.level >= RESTRICTIONS_LEVEL
             {
-                level::enable(step.writer, RESTRICTIONS_LEVEL)?;
                 restrictions::restrict_ended(step, id, 0, restriction)?;
             }
             return Ok(());
@@ -99,10 +94,7 @@ impl Withdrawal {
                 let rules = pb::ExchangeRules { version: step.rules.exchange().version, ..rules.clone() };
                 exchange::put_rules(step, &rules.encode_to_vec())
             }
-            Step::ApprovalRule(categories) => {
-                level::enable(step.writer, APPROVAL_LEVEL)?;
-                approval::put_rule(step, categories).map(drop)
-            }
+            Step::ApprovalRule(categories) => approval::put_rule(step, categories).map(drop),
             Step::Content(id, content) => {
                 let (loaded, alert) = (step.load_owned(*id)?, pb::Alert::decode(&content[..]).map_err(undecodable)?);
                 if alerts::ends_ms(&alert) <= Some(step.now_ms()) {
