@@ -14,7 +14,7 @@ use alert_core::{
         Caches, Erasure,
         command::{Batch, Command, Proposal},
         erase_again, read_erasures,
-        withdrawals::{KINDS, LaterLog, Withdrawal, keep},
+        withdrawals::{KINDS, LaterLog, Upgrade, Withdrawal, keep},
     },
 };
 
@@ -60,6 +60,7 @@ pub struct Dropped {
     /// One line for each command and caller.
     commands: String,
     unclear: String,
+    upgrade: Upgrade,
 }
 
 impl Dropped {
@@ -72,6 +73,7 @@ impl Dropped {
     ) -> io::Result<()> {
         let view = state.read()?;
         let mut log = LaterLog::new(&view, state.normalisers());
+        self.upgrade.begin(&mut log).map_err(io::Error::other)?;
         for segment in segments {
             let segment = segment?;
             let mut entries = segment.entries().map_err(io::Error::other)?;
@@ -95,6 +97,7 @@ impl Dropped {
             }
         }
         self.kept.extend(log.withdrawals().map_err(io::Error::other)?);
+        self.upgrade.note(&log, &self.erasures).map_err(io::Error::other)?;
         self.consents.extend(log.consents);
         self.unclear.extend(log.unclear.iter().map(|id| format!("\n  {id}")));
         for ((name, caller), (count, from_ms, to_ms)) in log.commands {
@@ -140,6 +143,7 @@ impl Dropped {
 
     /// Writes without a log entry, so the state keeps its position.
     pub fn store(&self, state: &StateStore) -> io::Result<()> {
+        self.upgrade.needed_by(&self.kept).map(|it| renew::run(state, it)).transpose()?;
         // Each needs the owner of its time, which a kept update may change. It is rejected if there is no such consent.
         let withdraw_consents = || self.consents.iter().try_for_each(|it| renew::run(state, it.clone()).map(drop));
         withdraw_consents()?;
@@ -182,6 +186,10 @@ impl Dropped {
         let mut text = String::from_iter(
             parts.iter().filter(|it| !it.1.is_empty()).map(|(title, lines)| format!("\n{title}{lines}")),
         );
+        if self.upgrade.needed_by(&self.kept).is_some() {
+            text += "\nThe state takes feature version 5, which the cluster had reached, to keep its restrictions and \
+                     rules. Release 0.4.0 cannot open it; to go back, restore with that release.";
+        }
         if !self.is_complete {
             text += "\nCAUTION: the later log is missing or incomplete, so access may be open again. Repeat later revocations, \
                      suspensions, restrictions and cancellations before you let callers in.";

@@ -9,9 +9,10 @@ use super::{
     *,
 };
 use crate::state::{
+    Erasure, erase_again,
     exchange::{ExchangeCommand, Incoming, Right, read_following},
     full_hash, read_agreement, read_revoked,
-    withdrawals::{LaterLog, keep},
+    withdrawals::{LaterLog, Upgrade, keep},
 };
 
 fn store() -> Store {
@@ -23,11 +24,29 @@ fn store() -> Store {
 impl Store {
     /// Drops these later commands, and returns the kinds of what stays.
     pub(super) fn drop_later(&mut self, caller: Option<Caller>, commands: Vec<Command>) -> Vec<&'static str> {
+        self.drop_epochs(caller, vec![commands], &[])
+    }
+
+    pub(super) fn drop_epochs(
+        &mut self,
+        caller: Option<Caller>,
+        epochs: Vec<Vec<Command>>,
+        erasures: &[Erasure],
+    ) -> Vec<&'static str> {
         self.now_ms += DAY_MS;
-        let mut log = LaterLog::new(&self.view, Default::default());
-        commands.into_iter().for_each(|it| log.add(self.proposal(caller.clone(), None, it)).unwrap());
-        let kept = log.withdrawals().unwrap();
+        let (mut upgrade, mut kept) = (Upgrade::default(), Vec::new());
+        for commands in epochs {
+            let mut log = LaterLog::new(&self.view, Default::default());
+            upgrade.begin(&mut log).unwrap();
+            commands.into_iter().for_each(|it| log.add(self.proposal(caller.clone(), None, it)).unwrap());
+            kept.extend(log.withdrawals().unwrap());
+            upgrade.note(&log, erasures).unwrap();
+        }
+        if let Some(proposal) = upgrade.needed_by(&kept) {
+            self.run(proposal.command).unwrap();
+        }
         self.view.write(keep(&self.view, &mut self.caches, &kept).unwrap());
+        self.view.write(erase_again(&self.view, &mut self.caches, erasures).unwrap());
         assert_eq!(full_hash(&self.view).unwrap(), self.meta().state_hash);
         kept.iter().map(|it| if it.is_mixed { "mixed" } else { it.kind() }).collect()
     }

@@ -15,15 +15,15 @@ use crate::{
     pb,
     search::subject_keys::SubjectKeys,
     state::{
-        APPROVAL_LEVEL, Meta, View, ViewError,
+        Meta, View, ViewError,
         alerts::{Loaded, ends_ms},
         approval,
         commands::additions::IMPORTED,
         exchange::{Right, following::right},
         family::Family,
         preview::{Audiences, Reach},
-        read_agreement, read_agreements, read_barred, read_command_level, read_revoked, read_rule_document, read_rules,
-        read_source, read_version,
+        read_agreement, read_agreements, read_barred, read_revoked, read_rule_document, read_rules, read_source,
+        read_version,
     },
 };
 
@@ -41,8 +41,7 @@ impl LaterLog<'_> {
             steps.push(("exchange".into(), (is_mixed, Step::ExchangeRules(new_rules.exchange().clone()))));
         }
         let (rule, new_rule) = (approval::read_rule(base)?, approval::read_rule(latest)?);
-        // A state from before the rule's feature version must not store it.
-        if !new_rule.is_subset(&rule) && read_command_level(base)? >= APPROVAL_LEVEL {
+        if !new_rule.is_subset(&rule) {
             steps.push(("approval".into(), (false, Step::ApprovalRule(&rule | &new_rule))));
         }
         let audiences = Audiences::read([(base, &rules); 2], at_ms)?;

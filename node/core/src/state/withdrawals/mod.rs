@@ -3,15 +3,18 @@
 //! * `access`: says of each command whether it can withdraw access
 //! * [`LaterLog`]: applies those commands to an overlay, so that rejected and reversed ones have no effect
 //! * `compare`: finds where the overlay grants less than the restored state; `keep`: stores that
+//! * `upgrade`: says whether that needs a later feature version
 
 mod access;
 mod compare;
 mod keep;
+mod upgrade;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 pub use keep::{KINDS, Withdrawal, keep};
 use prost::Message;
+pub use upgrade::Upgrade;
 
 use self::access::Access;
 use super::{
