@@ -132,3 +132,18 @@ async fn an_undo_first_lists_the_open_hits_whose_reporters_it_notifies() {
     }
     assert!(!run("bureau", &format!("undo {run_id} --yes")).talk.contains("open hits"));
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_old_id_of_a_renumbered_entry_is_refused_and_naming_the_new_one_is_audited() {
+    let cluster = LocalCluster::builder().nodes(1).start().await.unwrap();
+    let desk = Desk::new(&cluster);
+    until_shown(&desk, "bureau", "restrictions", "RESTRICTION").await;
+    let [old, new] = [1, 2].map(|reference| {
+        desk.run("bureau", &["sync", &list(&desk, &[(reference, "Harrowgill")]), "--source", "UK", "--yes"]);
+        only_id(&desk)
+    });
+    let restrict = ["restrict", &old, "--kind", "blocked", "--requested-by", "Court", "--decision", "Order"];
+    says(desk.run("bureau", &restrict), 1, &format!("restrict them first: {new}"));
+    desk.run("auditor", &["audit", "who-saw", &new]).shows(&["  restrict "]);
+    [new, old].iter().for_each(|id| block(&desk, id));
+}

@@ -42,8 +42,8 @@ async fn only_its_bureau_learns_of_a_restriction_that_outlasts_an_alert() {
 #[tokio::test]
 async fn a_restriction_names_the_alerts_on_its_subject_that_it_misses() {
     let (leader, mut ids) = (current(), Vec::new());
-    for reference in ["G/1", "G/2", "G/3"] {
-        let mut alert = person(1, "arrest");
+    for (reference, category) in [("G/1", "arrest"), ("G/2", "arrest"), ("G/3", "locate")] {
+        let mut alert = person(1, category);
         alert.core.as_mut().unwrap().source.as_mut().unwrap().reference = reference.into();
         ids.push(call(&leader, nca(), pb::CreateRequest::new(alert)).await.unwrap().alert_id);
     }
@@ -57,15 +57,14 @@ async fn a_restriction_names_the_alerts_on_its_subject_that_it_misses() {
     };
     assert_eq!(block(caller(Role::Bureau, "met"), &ids[0]).await.unwrap_err(), "NOT_FOUND");
     assert_eq!(block(nca(), &ids[0]).await.unwrap_err(), "WRONG_STATE");
-    let warnings = block(nca(), &ids[1]).await.unwrap();
-    assert!(
-        warnings[0].code == "STILL_SHOWN" && warnings[0].message.ends_with(&format!(": {}", ids[2])),
-        "{warnings:?}"
-    );
-    assert_eq!(block(nca(), &ids[0]).await.unwrap_err(), "WRONG_STATE");
-    for id in [&ids[2], &ids[0]] {
-        assert_eq!(block(nca(), id).await, Ok(Vec::new()));
+    for id in [&ids[1], &ids[0]] {
+        let warnings = block(nca(), id).await.unwrap();
+        assert!(
+            warnings[0].code == "STILL_SHOWN" && warnings[0].message.ends_with(&format!(": {}", ids[2])),
+            "{warnings:?}"
+        );
     }
+    assert_eq!(block(nca(), &ids[2]).await, Ok(Vec::new()));
 }
 
 #[tokio::test]

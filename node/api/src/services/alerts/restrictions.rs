@@ -2,7 +2,7 @@
 
 use alert_core::{
     alert::{
-        AlertId,
+        AlertId, StoredAlert,
         fault::{STILL_SHOWN, warning},
         validate::validate_restriction,
     },
@@ -10,10 +10,13 @@ use alert_core::{
     state::{
         RESTRICTIONS_LEVEL,
         command::Command,
+        family::Family,
         restrictions::{is_migrating, scan_entries, uncovered},
     },
 };
+use alert_runtime::backend::Level;
 use prost::Message;
+use tonic::Code;
 
 use super::{Page, Room, officer, service};
 use crate::{
@@ -53,27 +56,23 @@ impl Operate for pb::RestrictRequest {
         if restriction.requested_by.is_empty() {
             restriction.requested_by = officer(call);
         }
-        let here = api.here(call).await?;
-        let has_ended = api.find(&here, id)?.is_some_and(|it| {
-            [pb::AlertState::Expired, pb::AlertState::Deleted].map(i32::from).contains(&it.stored.header.state)
-        });
-        // The caller may hold the old id of an entry that its list has renumbered.
-        let successors = if has_ended { api.uncovered(call, id, &restriction).await? } else { None };
+        let successors = api.successors(call, id, &restriction).await?;
         let judge = |here: &Reading| {
+            if let Some(names) = successors {
+                let message = format!("the alert has ended, but others have its subject; restrict them first: {names}");
+                return Err(ApiError::new(ErrorCode::WrongState, message));
+            }
             let restriction = here.canonical(&restriction);
             let faults = validate_restriction(&restriction, &here.rules, here.now_ms);
             let warnings = ApiError::unless_valid(ErrorCode::RequestInvalid, "restriction", faults)?;
-            if let Some(ids) = successors {
-                let message = format!("the alert has ended, but others have its subject; restrict them first: {ids}");
-                return Err(ApiError::new(ErrorCode::WrongState, message));
-            }
             let (expected_version, restriction) = (self.expected_version, restriction.encode_to_vec());
             Ok((Command::Restrict { id, expected_version, restriction }, warnings))
         };
         let mut response = api.change_and_warn(call, judge).await?;
-        let message = match api.uncovered(call, id, &restriction).await {
-            Ok(ids) => {
-                ids.map(|ids| format!("other alerts on this subject are not restricted; restrict them too: {ids}"))
+        let missed = async { api.name_uncovered(call, api.here(call).await?, id, &restriction, Code::Ok).await };
+        let message = match missed.await {
+            Ok(names) => {
+                names.map(|it| format!("other alerts on this subject are not restricted; restrict them too: {it}"))
             }
             Err(error) => {
                 Some(format!("failed to look for other alerts on this subject; search for them: {}", error.message))
@@ -85,17 +84,43 @@ impl Operate for pb::RestrictRequest {
 }
 
 impl Api {
-    /// The ids of the [`uncovered`] alerts, for a message.
-    async fn uncovered(&self, call: &Call, id: AlertId, restriction: &pb::Restriction) -> ApiResult<Option<String>> {
+    /// For an ended alert, because the caller may hold the old id of an entry that its list has renumbered.
+    async fn successors(&self, call: &Call, id: AlertId, restriction: &pb::Restriction) -> ApiResult<Option<String>> {
         let here = self.here(call).await?;
-        let restriction = here.canonical(restriction);
+        let Some(bytes) = here.handle.view.get(Family::Alerts, id.as_bytes())? else { return Ok(None) };
+        let header = StoredAlert::decode_header(&bytes)?;
+        let has_ended = [pb::AlertState::Expired, pb::AlertState::Deleted].map(i32::from).contains(&header.state);
+        if !has_ended || !here.viewer.owns(&*self.labels(&here).get(header.label)?) {
+            return Ok(None);
+        }
+        // A refusal tells a retry that no earlier attempt was applied, so it needs the latest state.
+        let latest = self.reading_at(call, Level::Linearizable).await?;
+        self.name_uncovered(call, latest, id, restriction, Code::FailedPrecondition).await
+    }
+
+    /// Names the [`uncovered`] alerts for a message, and audits that. A refusal names only possible successors.
+    async fn name_uncovered(
+        &self,
+        call: &Call,
+        reading: Reading,
+        id: AlertId,
+        restriction: &pb::Restriction,
+        outcome: Code,
+    ) -> ApiResult<Option<String>> {
+        let restriction = reading.canonical(restriction);
         let work = move |it: &Reading, _: &Gone| {
             Ok(uncovered(&*it.handle.view, (&it.rules, it.normaliser), &it.viewer, id, &restriction, it.now_ms)?)
         };
-        let (_, ids) = self.work_on(call, Class::Search, here, work).await?;
-        let mut names = Vec::from_iter(ids.iter().take(IDS_SHOWN_MAX).map(AlertId::to_string));
-        names.extend((ids.len() > IDS_SHOWN_MAX).then(|| format!("and {} more", ids.len() - IDS_SHOWN_MAX)));
-        Ok((!ids.is_empty()).then(|| names.join(", ")))
+        let (reading, mut found) = self.work_on(call, Class::Search, reading, work).await?;
+        found.retain(|it| outcome == Code::Ok || it.may_be_successor);
+        let shown = Vec::from_iter(found.iter().filter(|it| !it.is_withheld).map(|it| it.id).take(IDS_SHOWN_MAX));
+        if !shown.is_empty() {
+            self.audit(call, shown.iter().copied().map(told_of).collect(), reading.handle.meta.revision, outcome)
+                .await?;
+        }
+        let mut names = Vec::from_iter(shown.iter().map(AlertId::to_string));
+        names.extend((found.len() > shown.len()).then(|| format!("{} not shown", found.len() - shown.len())));
+        Ok((!found.is_empty()).then(|| names.join(", ")))
     }
 }
 

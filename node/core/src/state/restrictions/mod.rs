@@ -18,7 +18,7 @@ pub use entry::{Entry, scan_entries};
 pub(super) use inherit::Inherited;
 use inherit::are_held_elsewhere;
 pub use migration::is_running as is_migrating;
-pub use uncovered::uncovered;
+pub use uncovered::{Uncovered, uncovered};
 
 use super::{
     RESTRICTIONS_LEVEL, View, ViewError,

@@ -9,11 +9,13 @@ use super::{
     runs::{erase, undo},
     *,
 };
+use crate::alert::lifecycle::covers;
 use crate::state::{
-    ViewError,
+    Erasure, ViewError,
+    approval::read_rule,
     command::Rejection,
     exchange::{ExchangeCommand, Incoming},
-    full_hash, next_due_ms, read_version,
+    full_hash, next_due_ms, read_command_level, read_version,
     restrictions::{has_inherited, scan_entries, uncovered},
 };
 
@@ -67,7 +69,7 @@ impl Store {
         let viewer = crate::alert::Viewer::of_authority(bureau(by), None, &rules);
         let restriction = pb::Restriction { kind: kind.into(), ..Default::default() };
         let found = uncovered(&self.view, (&rules, Default::default()), &viewer, id(number), &restriction, self.now_ms);
-        found.unwrap().iter().map(|it| it.as_bytes()[0]).collect()
+        found.unwrap().iter().map(|it| it.id.as_bytes()[0]).collect()
     }
 
     fn pass_days(&mut self, days: u64) {
@@ -147,21 +149,58 @@ fn a_restore_keeps_the_restriction_of_an_ended_alert() {
 }
 
 #[test]
-fn a_restore_from_before_the_upgrade_gets_the_feature_version_only_if_a_kept_change_needs_it() {
-    let (block, rule) =
-        (restrict(1, pb::RestrictionKind::Blocked), Command::PutApprovalRule { categories: ["missing".into()].into() });
-    for (later, level) in [(vec![], 4), (vec![block], 5), (vec![rule], 5)] {
-        let mut store = Store::following(4);
+fn a_restore_from_before_the_upgrade_takes_the_feature_version_only_if_it_is_needed() {
+    let (upgrade, block) = (|| Command::Enable { level: 5 }, || restrict(1, pb::RestrictionKind::Blocked));
+    let rule = Command::PutApprovalRule { categories: ["missing".into()].into() };
+    let erased = [Erasure { id: id(1), ground: "court".into(), by: "desk".into(), at_ms: START_MS }];
+    // Blocked before, the later epochs, their erasures, the feature version, and whether the subject stays blocked.
+    for (was_blocked, epochs, erasures, level, is_held) in [
+        (false, vec![vec![upgrade(), cancel(1)]], &erased[..], 4, false),
+        (false, vec![vec![block()]], &[], 4, false),
+        (false, vec![vec![upgrade(), cancel(1), block()]], &[], 5, true),
+        (false, vec![vec![upgrade()], vec![cancel(1), block()]], &[], 5, true),
+        (false, vec![vec![upgrade(), block()]], &erased, 5, true),
+        (true, vec![vec![upgrade()]], &erased, 5, true),
+        (false, vec![vec![upgrade(), rule]], &[], 5, false),
+    ] {
+        let (mut store, case) = (Store::following(4), format!("{epochs:?}"));
         store.run(import(1, &listed(1, 1, 1))).unwrap();
-        let kept =
-            store.drop_later(Some(bureau("nca")), [vec![Command::Enable { level: 5 }, cancel(1)], later].concat());
-        assert_eq!((kept.len(), crate::state::read_command_level(&store.view).unwrap()), (level as usize - 3, level));
-        assert_eq!(
-            crate::state::approval::read_rule(&store.view).unwrap().contains("missing"),
-            kept.contains(&"rules")
-        );
+        if was_blocked {
+            store.run(block()).unwrap();
+        }
+        store.drop_epochs(Some(bureau("nca")), epochs, erasures);
         store.pass_days(0);
-        assert_eq!(store.holds_back(2, &listed(2, 1, 1)), kept.contains(&"restrictions"));
+        let reached = read_command_level(&store.view).unwrap();
+        assert_eq!((reached, store.holds_back(2, &listed(2, 1, 1))), (level, is_held), "{case}");
+        assert_eq!(read_rule(&store.view).unwrap().contains("missing"), case.contains("missing"), "{case}");
+    }
+}
+
+#[test]
+fn only_a_restriction_that_is_as_wide_and_as_long_covers_another_alert() {
+    let day = |days| Some(from_ms(START_MS + days * DAY_MS));
+    let block = || pb::Restriction { kind: pb::RestrictionKind::Blocked.into(), ..Default::default() };
+    let flag = |action| pb::Restriction {
+        kind: pb::RestrictionKind::Flagged.into(),
+        substitute_action: code("action", action),
+        ..block()
+    };
+    let suspend = |places| pb::Restriction {
+        kind: pb::RestrictionKind::Suspended.into(),
+        territories: sample::parties(places),
+        ..block()
+    };
+    for (own, new, expected) in [
+        (pb::Restriction { until: day(9), ..block() }, block(), false),
+        (pb::Restriction { until: day(9), ..block() }, pb::Restriction { until: day(8), ..block() }, true),
+        (pb::Restriction { from: day(9), ..block() }, block(), false),
+        (pb::Restriction { from: day(0), ..block() }, block(), true),
+        (flag("locate"), flag("locate"), true),
+        (flag("locate"), flag("protect"), false),
+        (suspend(&["FR", "DE"]), suspend(&["FR"]), true),
+        (suspend(&["FR"]), suspend(&[]), false),
+    ] {
+        assert_eq!(covers(&own, &new, START_MS + DAY_MS), expected, "{own:?} and {new:?}");
     }
 }
 
