@@ -140,7 +140,8 @@ async fn the_old_id_of_a_renumbered_entry_is_refused_and_naming_the_new_one_is_a
     until_shown(&desk, "bureau", "restrictions", "RESTRICTION").await;
     let [old, new] = [1, 2].map(|reference| {
         desk.run("bureau", &["sync", &list(&desk, &[(reference, "Harrowgill")]), "--source", "UK", "--yes"]);
-        only_id(&desk)
+        let all = desk.run("bureau", &["list", "-o", "json"]).json();
+        all["records"][reference as usize - 1]["info"]["id"].as_str().unwrap().to_owned()
     });
     let restrict = ["restrict", &old, "--kind", "blocked", "--requested-by", "Court", "--decision", "Order"];
     says(desk.run("bureau", &restrict), 1, &format!("restrict them first: {new}"));
