@@ -42,6 +42,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         "shutdown",
         "access",
         "trust",
+        "callers",
         "raft",
         "link",
     ]

@@ -196,6 +196,12 @@ pub enum Command {
     Status(command::status::Status),
     /// Bootstrap the cluster and change its membership.
     Cluster(command::cluster::Cluster),
+    /// Show the identity that the nodes give your certificate.
+    Whoami,
+    /// Add, change and remove callers on the running cluster.
+    Caller(command::caller::Caller),
+    /// Show or replace the cluster's policy for verifying officers.
+    OfficerPolicy(command::officer_policy::OfficerPolicy),
     /// Take, list and verify encrypted backups.
     Backup(command::backup::Backup),
     /// Pack the status, configuration and metrics of every node for support, without personal data.

@@ -21,6 +21,7 @@ mod limits;
 mod output;
 mod preview;
 mod sync;
+mod whoami;
 
 use std::{io::IsTerminal, process::ExitCode};
 
@@ -171,6 +172,9 @@ async fn dispatch(app: App, command: Command) -> Result<Exit, Failure> {
         Command::Erase(arguments) => command::change::erase(&app, arguments).await,
         Command::Status(arguments) => command::status::run(&app, arguments).await,
         Command::Cluster(arguments) => command::cluster::run(&app, arguments).await,
+        Command::Whoami => whoami::run(&app).await,
+        Command::Caller(arguments) => command::caller::run(&app, arguments).await,
+        Command::OfficerPolicy(arguments) => command::officer_policy::run(&app, arguments).await,
         Command::Backup(arguments) => command::backup::run(&app, arguments).await,
         Command::Diag(arguments) => command::diag::run(&app, arguments).await,
         Command::Agreement(arguments) => command::agreement::run(&app, arguments).await,

@@ -102,6 +102,12 @@ json_messages!(
     MayStopResponse,
     AccessReport,
     RevokedCertificates,
+    CallerIdentity,
+    AddedCallers,
+    CallerChange,
+    StoredOfficerPolicy,
+    OfficerPolicyChange,
+    Expiries,
 );
 
 fn descriptor<M: JsonMessage>() -> MessageDescriptor {

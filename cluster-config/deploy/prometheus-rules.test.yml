@@ -347,7 +347,7 @@ tests:
         exp_samples: [{labels: "{}", value: 1}]
   - interval: 1m
     input_series:
-      - {series: 'alertstore_certificate_expires_seconds{job="alertstore"}', values: 2e6+0x120 1e6+0x120}
+      - {series: 'alertstore_expires_seconds{job="alertstore",kind="node"}', values: 2e6+0x120 1e6+0x120}
     alert_rule_test: [{alertname: AlertStoreCertificateExpires, eval_time: 2h}]
     promql_expr_test:
       - expr: count(ALERTS{alertname="AlertStoreCertificateExpires",alertstate="firing"})
@@ -355,7 +355,7 @@ tests:
         exp_samples: [{labels: "{}", value: 1}]
   - interval: 1m
     input_series:
-      - {series: 'alertstore_certificate_expires_seconds{job="alertstore"}', values: 1e6+0x120 8e4+0x120}
+      - {series: 'alertstore_expires_seconds{job="alertstore",kind="node"}', values: 1e6+0x120 8e4+0x120}
     alert_rule_test: [{alertname: AlertStoreCertificateExpiresSoon, eval_time: 2h}]
     promql_expr_test:
       - expr: count(ALERTS{alertname="AlertStoreCertificateExpiresSoon",alertstate="firing"})
@@ -363,7 +363,7 @@ tests:
         exp_samples: [{labels: "{}", value: 1}]
   - interval: 1m
     input_series:
-      - {series: 'alertstore_ca_expires_seconds{job="alertstore"}', values: 6e6+0x120 5e6+0x120}
+      - {series: 'alertstore_expires_seconds{job="alertstore",kind="ca"}', values: 6e6+0x120 5e6+0x120}
     alert_rule_test: [{alertname: AlertStoreCaExpires, eval_time: 2h}]
     promql_expr_test:
       - expr: count(ALERTS{alertname="AlertStoreCaExpires",alertstate="firing"})
@@ -371,7 +371,7 @@ tests:
         exp_samples: [{labels: "{}", value: 1}]
   - interval: 1m
     input_series:
-      - {series: 'alertstore_crl_next_update_seconds{job="alertstore"}', values: 8000+0x120 8000+0x120}
+      - {series: 'alertstore_expires_seconds{job="alertstore",kind="crl"}', values: 8000+0x120 8000+0x120}
     alert_rule_test: [{alertname: AlertStoreCrlOverdue, eval_time: 2h}]
     promql_expr_test:
       - expr: count(ALERTS{alertname="AlertStoreCrlOverdue",alertstate="firing"})

@@ -326,32 +326,32 @@ groups:
           summary: "The feature version has been held for a week. Run 'alertctl cluster finalise-upgrade'."
           runbook: docs/monitoring.md#cluster-alerts
       - alert: AlertStoreCertificateExpires
-        expr: alertstore_certificate_expires_seconds{job="alertstore"} - time() < 14 * 86400
+        expr: alertstore_expires_seconds{job="alertstore",kind=~"node|source"} - time() < 14 * 86400
         for: 1h
         labels: {severity: ticket}
         annotations:
-          summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}. After that the node cannot take part in the cluster."
+          summary: "The certificate of the {{ $labels.kind }} {{ $labels.name }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}. Its connections then fail."
           runbook: docs/monitoring.md#certificate-alerts
       - alert: AlertStoreCertificateExpiresSoon
-        expr: alertstore_certificate_expires_seconds{job="alertstore"} - time() < 86400
+        expr: alertstore_expires_seconds{job="alertstore",kind=~"node|source"} - time() < 86400
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: "The certificate of {{ $labels.instance }} expires within a day, or has expired."
+          summary: "The certificate of the {{ $labels.kind }} {{ $labels.name }} on {{ $labels.instance }} expires within a day, or has expired."
           runbook: docs/monitoring.md#certificate-alerts
       - alert: AlertStoreCaExpires
-        expr: alertstore_ca_expires_seconds{job="alertstore"} - time() < 60 * 86400
+        expr: alertstore_expires_seconds{job="alertstore",kind="ca"} - time() < 60 * 86400
         for: 1h
         labels: {severity: ticket}
         annotations:
-          summary: "A certificate of the CA {{ $labels.ca }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
+          summary: "A certificate of the CA {{ $labels.name }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
           runbook: docs/monitoring.md#certificate-alerts
       - alert: AlertStoreCrlOverdue
-        expr: alertstore_crl_next_update_seconds{job="alertstore"} < time()
+        expr: alertstore_expires_seconds{job="alertstore",kind="crl"} < time()
         for: 15m
         labels: {severity: ticket}
         annotations:
-          summary: "The CRL of the CA {{ $labels.ca }} on {{ $labels.instance }} is overdue, so newer revocations are not in force."
+          summary: "The CRL of the CA {{ $labels.name }} on {{ $labels.instance }} is overdue, so newer revocations are not in force."
           runbook: docs/monitoring.md#certificate-alerts
       - alert: AlertStoreCaTrustsSiblings
         expr: alertstore_ca_trusts_siblings{job="alertstore"} == 1

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     address::{host_and_port, is_loopback},
     fault::Fault,
+    identity::roles,
     load::Config,
     plaintext,
     settings::{Section, SectionDoc, settings},
@@ -72,6 +73,28 @@ pub struct ClientConfig {
     /// Trust.
     #[serde(default)]
     pub tls: ClientTlsSection,
+}
+
+impl ClientConfig {
+    /// The file of a caller that has a directory of its own.
+    #[doc(hidden)]
+    pub fn of_caller(cluster_id: &str, seeds: Vec<String>, name: &str, role: &str, country: &str) -> Self {
+        let purpose = match role {
+            roles::OPERATOR => "cluster-operation",
+            roles::SEARCH | roles::SEARCH_OPEN | roles::PARTNER => "border-control",
+            _ => "alert-management",
+        };
+        let [certificate, key, cluster_ca] = crate::signing_request::CALLER_FILES.map(|it| Some(it.into()));
+        Self {
+            cluster: ClusterSection { seeds, data_centre: None, cluster_id: Some(cluster_id.into()) },
+            caller: CallerSection {
+                officer: Some(name.into()),
+                purpose: Some(purpose.into()),
+                agreement_id: (role == roles::PARTNER).then(|| format!("agreement-{}", country.to_lowercase())),
+            },
+            tls: ClientTlsSection { certificate, key, cluster_ca, ..Default::default() },
+        }
+    }
 }
 
 impl Config for ClientConfig {

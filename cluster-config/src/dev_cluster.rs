@@ -11,6 +11,7 @@
 //! partitioned by address.
 
 use std::{
+    collections::BTreeSet,
     net::{IpAddr, Ipv4Addr, SocketAddr},
     path::{Path, PathBuf},
 };
@@ -36,7 +37,7 @@ const BLOCK_CACHE_MIB: u64 = 64;
 /// Memory for a node's unwritten state, in MiB.
 const WRITE_BUFFER_MIB: u64 = 32;
 /// Who runs the development cluster.
-const RUN_BY: &str = "home-office";
+pub(crate) const RUN_BY: &str = "home-office";
 /// The key that seals tokens, relative to the cluster's directory.
 const TOKEN_KEY: &str = "tls/token.key";
 
@@ -71,6 +72,20 @@ impl DevNode {
     pub fn name(&self) -> String {
         format!("node{}", self.id)
     }
+
+    /// The names that its certificate needs.
+    pub(crate) fn hosts(&self) -> Vec<String> {
+        let addresses = [self.client, self.raft, self.ops].map(|address| address.ip().to_string());
+        BTreeSet::from_iter(addresses.into_iter().chain(["localhost".to_owned()])).into_iter().collect()
+    }
+}
+
+/// A client of the cluster.
+pub(crate) struct DevClient<'a> {
+    pub name: String,
+    pub role: &'static str,
+    pub country: &'a str,
+    pub authority: &'static str,
 }
 
 /// A cluster to write.
@@ -154,6 +169,14 @@ impl DevCluster {
 
     /// Writes all of it, as a cluster of the country `home`.
     pub fn write_for(&self, home: &str) -> Result<DevFiles, DevClusterError> {
+        self.prepare(home)?;
+        let nodes = self.nodes.iter().map(|node| self.write_node_for(home, node)).collect::<Result<_, _>>()?;
+        let clients = self.clients(home).iter().map(|client| self.write_client(client)).collect::<Result<_, _>>()?;
+        Ok(DevFiles { nodes, clients })
+    }
+
+    /// Checks the partners, and writes the directories and the token key.
+    pub(crate) fn prepare(&self, home: &str) -> Result<(), DevClusterError> {
         if let Some(country) = self.partners.iter().find(|country| !is_country(country) || *country == home) {
             let message = format!("'{country}' is not the code of another country in 1 to 3 capital letters");
             let fault = Fault { path: "partners".to_owned(), line: None, message };
@@ -162,24 +185,26 @@ impl DevCluster {
         private_directory(&self.directory)?;
         private_directory(&self.directory.join("ca"))?;
         private_directory(&self.directory.join("tls"))?;
-        write_token_key(&self.directory.join(TOKEN_KEY))?;
-        let nodes = self.nodes.iter().map(|node| self.write_node_for(home, node)).collect::<Result<_, _>>()?;
-        let mut clients = vec![self.write_client(roles::OPERATOR, roles::OPERATOR, home, RUN_BY)?];
-        for (role, authority) in [
+        Ok(write_token_key(&self.directory.join(TOKEN_KEY))?)
+    }
+
+    pub(crate) fn clients<'a>(&'a self, home: &'a str) -> Vec<DevClient<'a>> {
+        let national = [
+            (roles::OPERATOR, RUN_BY),
             (roles::BUREAU, if home == roles::HOME_COUNTRY { "nca" } else { "national-bureau" }),
             (roles::SEARCH, "border-force"),
             (roles::SEARCH_OPEN, "border-force"),
             (roles::AUDITOR, RUN_BY),
             (roles::POLICY, RUN_BY),
             (roles::SUBJECT_ACCESS, RUN_BY),
-        ] {
-            clients.push(self.write_client(role, role, home, authority)?);
-        }
-        for country in &self.partners {
+        ];
+        let national =
+            national.map(|(role, authority)| DevClient { name: role.into(), role, country: home, authority });
+        let partners = self.partners.iter().map(|country| {
             let name = format!("partner-{}", country.to_lowercase());
-            clients.push(self.write_client(&name, roles::PARTNER, country, "police")?);
-        }
-        Ok(DevFiles { nodes, clients })
+            DevClient { name, role: roles::PARTNER, country, authority: "police" }
+        });
+        national.into_iter().chain(partners).collect()
     }
 
     /// Writes the configuration and certificate of one more node, beside those that are there. The node is not added
@@ -190,12 +215,7 @@ impl DevCluster {
 
     /// [`Self::write_node`] for a cluster of the country `home`.
     pub fn write_node_for(&self, home: &str, node: &DevNode) -> Result<PathBuf, DevClusterError> {
-        let name = node.name();
-        let mut hosts: Vec<String> =
-            [node.client, node.raft, node.ops].iter().map(|address| address.ip().to_string()).collect();
-        hosts.push("localhost".to_owned());
-        hosts.sort();
-        hosts.dedup();
+        let (name, hosts) = (node.name(), node.hosts());
         let hosts: Vec<&str> = hosts.iter().map(String::as_str).collect();
         let holder = Holder { country: home.to_owned(), ..Holder::node(node.id, &name, RUN_BY, &hosts) };
         let issued = self.authority("cluster")?.issue(&holder)?;
@@ -209,6 +229,12 @@ impl DevCluster {
             let authority = format!("partner-{}", country.to_lowercase());
             client_cas.push(self.client_ca(&authority, country, &[roles::PARTNER])?);
         }
+        self.write_node_config(node, TlsSection { client_cas, ..TlsSection::default() })
+    }
+
+    /// `trust` gives the client CAs and the identity rules.
+    pub(crate) fn write_node_config(&self, node: &DevNode, trust: TlsSection) -> Result<PathBuf, DevClusterError> {
+        let name = node.name();
         let data = |kind: &str| PathBuf::from("data").join(&name).join(kind);
         let http = SocketAddr::new(node.client.ip(), node.client.port().saturating_add(HTTP_PORT_OFFSET));
         let config = NodeConfig {
@@ -244,8 +270,7 @@ impl DevCluster {
                 key: Some(format!("tls/{name}.key").into()),
                 cluster_ca: Some("ca/cluster.pem".into()),
                 token_key: Some(TOKEN_KEY.into()),
-                client_cas,
-                ..TlsSection::default()
+                ..trust
             },
             limits: LimitsSection::default(),
             policy: PolicySection::default(),
@@ -254,19 +279,19 @@ impl DevCluster {
         self.write_config(&name, &config)
     }
 
-    fn write_client(
-        &self,
-        name: &str,
-        role: &str,
-        country: &str,
-        authority: &str,
-    ) -> Result<(String, PathBuf), DevClusterError> {
+    fn write_client(&self, client: &DevClient<'_>) -> Result<(String, PathBuf), DevClusterError> {
+        let &DevClient { ref name, role, country, authority } = client;
         let issuer = match role {
             roles::OPERATOR => self.authority("cluster")?,
             roles::PARTNER => self.authority(name)?,
             _ => self.authority(&national_ca(country))?,
         };
         issuer.issue(&Holder::client(role, country, authority, name))?.write(&self.directory.join("tls"), name)?;
+        Ok((name.clone(), self.write_client_config(client)?))
+    }
+
+    pub(crate) fn write_client_config(&self, client: &DevClient<'_>) -> Result<PathBuf, DevClusterError> {
+        let &DevClient { ref name, role, country, .. } = client;
         let partner = role == roles::PARTNER;
         let purpose = if role == roles::OPERATOR { "cluster-operation" } else { "border-control" };
         let config = ClientConfig {
@@ -287,8 +312,7 @@ impl DevCluster {
                 ..ClientTlsSection::default()
             },
         };
-        let path = self.write_config(&format!("client-{name}"), &config)?;
-        Ok((name.to_owned(), path))
+        self.write_config(&format!("client-{name}"), &config)
     }
 
     fn client_ca(&self, name: &str, country: &str, roles: &[&str]) -> Result<ClientCa, DevClusterError> {
@@ -304,7 +328,7 @@ impl DevCluster {
         })
     }
 
-    fn authority(&self, name: &str) -> Result<DevCa, DevCaError> {
+    pub(crate) fn authority(&self, name: &str) -> Result<DevCa, DevCaError> {
         DevCa::open_or_create(&self.directory.join("ca"), name)
     }
 

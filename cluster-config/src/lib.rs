@@ -5,6 +5,7 @@
 //! * [`identity`]: the identity in a certificate, and which certificate authority (CA) may assert it
 //! * [`officer_policy`]: how the officers of each caller are verified
 //! * [`tls`]: mutual TLS 1.3, built on [`identity`]
+//! * `expiry`: the list of everything that expires; `signing_request`: a holder's own key and request
 //! * [`build_info`]: the version and commit of the running program
 //! * [`resolve`]: name resolution for connections to nodes
 //! * `sites` (feature `cli`): the files of a production cluster, from a short description
@@ -21,6 +22,8 @@ pub mod client;
 pub mod dev_ca;
 #[cfg(feature = "dev")]
 pub mod dev_cluster;
+#[doc(hidden)]
+pub mod expiry;
 mod fault;
 pub mod identity;
 mod load;
@@ -33,6 +36,8 @@ pub mod plaintext;
 pub mod resolve;
 pub mod sample;
 mod settings;
+#[doc(hidden)]
+pub mod signing_request;
 #[cfg(feature = "cli")]
 pub mod sites;
 pub mod tls;

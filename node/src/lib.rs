@@ -2,6 +2,7 @@
 //!
 //! * [`command`]: the commands of `alertd`; `server`, [`preflight`]: a node built from its configuration
 //! * [`assembly`]: a node put together over any seams, with all of its tasks
+//! * `access`: puts the stored callers and officer policy into force
 //! * `maintenance`: encrypted backups, the audit archive and diagnostics; [`monitor`]: detectors and metrics
 //! * [`recovery`]: guards against lost disks, restores and rollbacks
 //! * [`cluster`]: members, leader placement and administration; `jobs`: background jobs on the state
@@ -11,6 +12,8 @@
 //! The layers below are crates of their own, re-exported here: [`api`], [`raft`], [`storage`], and the modules of
 //! `alert-runtime`.
 
+#[cfg(feature = "rocksdb")]
+mod access;
 pub mod assembly;
 pub mod audit;
 pub mod cluster;

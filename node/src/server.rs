@@ -1,9 +1,10 @@
 //! Builds a complete node from its configuration: storage, consensus, services and ports.
 
-use std::{net::SocketAddr, path::PathBuf, sync::Arc, time::Duration};
+use std::{collections::BTreeSet, net::SocketAddr, path::PathBuf, sync::Arc, time::Duration};
 
 use alert_cluster_config::{
     NodeConfig,
+    identity::roles,
     tls::{Reload, TlsError},
 };
 use alert_core::alert::UNITED_KINGDOM;
@@ -12,6 +13,7 @@ use thiserror::Error;
 use tokio::time::{Instant, sleep};
 
 use crate::{
+    access::Access,
     api::{self, ApiOptions, TokenSealer},
     assembly::{Assembly, AssemblyError, Blueprint, Extras, read_tables},
     audit::AuditOptions,
@@ -100,6 +102,10 @@ pub struct StartOptions {
     /// Verify officers by certificate or OpenID Connect token, as this file says. Set it on every node.
     #[arg(long, env = "ALERTD_OFFICER_POLICY", value_name = "FILE")]
     pub officer_policy: Option<PathBuf>,
+    /// The roles that an operator may give with 'alertctl caller add', separated by commas. An operator who can get a
+    /// certificate from a trusted CA can then take them. Default: none. Set it on every node.
+    #[arg(long, env = "ALERTD_CALLER_ROLES", value_name = "ROLES", value_delimiter = ',')]
+    pub caller_roles: Vec<String>,
     /// After 'alertctl cluster remove', only 'cluster add' brings a machine back, also with --rejoin. Set it on every
     /// node.
     #[arg(long, env = "ALERTD_BAR_REMOVED", value_parser = clap::builder::BoolishValueParser::new())]
@@ -117,8 +123,24 @@ impl StartOptions {
 
     /// [`Self::check`], which also returns the officer policy.
     pub(crate) fn checked_policy(&self, config: &NodeConfig) -> Result<Option<Policy>, ServerError> {
+        self.check_caller_roles(config).map_err(ServerError::Option)?;
         let policy = self.check_mounts().and_then(|()| self.policy()).map_err(ServerError::Option)?;
         if self.rejoin && config.cluster.initial_members.is_empty() { Err(ServerError::NoSeeds) } else { Ok(policy) }
+    }
+
+    fn check_caller_roles(&self, config: &NodeConfig) -> Result<(), String> {
+        if let Some(role) =
+            self.caller_roles.iter().find(|it| *it == roles::NODE || !roles::KNOWN.contains(&it.as_str()))
+        {
+            return Err(format!("--caller-roles: '{role}' is not the role of a caller"));
+        }
+        // No command changes the files, so their operator can always undo a mistake.
+        let given = || config.tls.cluster_identities.iter().flatten().filter_map(|it| it.role.as_deref());
+        let lacks_operator = given().any(|it| it.starts_with("node:")) && given().all(|it| it != roles::OPERATOR);
+        if lacks_operator && !self.caller_roles.is_empty() {
+            return Err("--caller-roles needs a rule for at least one operator in tls.cluster_identities".into());
+        }
+        Ok(())
     }
 
     /// Fails if a required mount is missing.
@@ -134,7 +156,14 @@ impl StartOptions {
     fn shared(&self, policy: Option<&str>) -> Vec<(String, String)> {
         let flags = [("--rejoin", self.rejoin), ("--bar-removed", self.bar_removed), ("--await-load", self.await_load)];
         let policy = ("--officer-policy".into(), policy.unwrap_or("unset").into());
-        flags.into_iter().map(|(name, is_set)| (name.into(), is_set.to_string())).chain([policy]).collect()
+        let caller_roles = Vec::from_iter(BTreeSet::from_iter(self.caller_roles.clone())).join(",");
+        let caller_roles =
+            ("--caller-roles".into(), if caller_roles.is_empty() { "unset".into() } else { caller_roles });
+        flags
+            .into_iter()
+            .map(|(name, is_set)| (name.into(), is_set.to_string()))
+            .chain([policy, caller_roles])
+            .collect()
     }
 }
 
@@ -166,7 +195,7 @@ impl Server {
     ) -> Result<Self, ServerError> {
         let host = Host::real();
         let health = Health::default();
-        let officers = options.checked_policy(&config)?.map(Arc::new);
+        let officers = options.checked_policy(&config)?;
         health.set(Condition::PolicyUnmatched, officers.as_ref().and_then(|it| it.unmatched(&config.tls)));
         let policy = officers.as_ref().map(|it| it.fingerprint.clone());
         let home = home::configured(&config, options.home_country.as_deref()).map_err(ServerError::Home)?;
@@ -243,10 +272,7 @@ impl Server {
             (assembly, _) => assembly?,
         };
         publish_trust(&assembly, &transport, &config, policy.as_deref())?;
-        if let Some(officers) = officers {
-            officers.start(&assembly.node).await;
-            assembly.api.officer_policy().get_or_init(|| officers);
-        }
+        Access::start(&assembly.node, &assembly.api, transport.clone(), options.caller_roles.clone(), officers).await;
         assembly.api.connect_live_sources(Arc::new(TlsSourceConnector(Arc::clone(&transport))));
 
         let raft_port = bind(config.listen.raft, &transport, Port::Raft).await?;

@@ -59,8 +59,13 @@ impl Target {
             // Older builds refuse this role.
             config.tls.client_cas.iter_mut().for_each(|ca| ca.roles.retain(|role| role != roles::SUBJECT_ACCESS));
         };
-        let mut builder =
-            LocalCluster::builder().binaries(build).nodes(nodes).http().log_filter("info").configure(settings);
+        let mut builder = LocalCluster::builder()
+            .development()
+            .binaries(build)
+            .nodes(nodes)
+            .http()
+            .log_filter("info")
+            .configure(settings);
         if let Some(parent) = directory {
             let own = tempfile::Builder::new().prefix("alertstore-").tempdir_in(parent)?.keep();
             builder = builder.directory(own);

@@ -7,6 +7,7 @@
 //! * [`demo`]: the program behind `make demo`
 
 pub mod audit_log;
+pub mod azure_server;
 pub mod demo;
 pub mod process;
 pub mod s3_server;

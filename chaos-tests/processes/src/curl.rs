@@ -17,7 +17,7 @@ pub async fn start(builder: ClusterBuilder) -> LocalCluster {
 pub fn is_missing(program: &str) -> bool {
     let is_missing = Command::new(program).arg("--help").output().is_err();
     if is_missing {
-        not_run("examples of docs/other-languages.md", &format!("they need {program}"));
+        not_run("tests that call other programs", &format!("they need {program}"));
     }
     is_missing
 }

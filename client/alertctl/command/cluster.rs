@@ -62,6 +62,8 @@ enum Verb {
     Status(status::Status),
     /// List the certificates that callers have presented lately, with their expiry and refusals.
     Callers,
+    /// List the certificates, CAs, CRLs and agreements by the time at which they expire.
+    Expiries,
     /// Revoke a certificate on every node, and close its connections.
     Revoke(super::revoke::Revoke),
     /// List the certificates that `revoke` has revoked.
@@ -83,6 +85,7 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
         Verb::Status(arguments) => return status::run(app, arguments).await,
         Verb::Revoke(arguments) => return super::revoke::run(app, arguments).await,
         Verb::Callers => return super::callers::run(app).await,
+        Verb::Expiries => return super::expiries::run(app).await,
         Verb::Revocations => return super::revoke::list(app).await,
         Verb::MayStop { member } => return may_stop(app, &member).await,
         Verb::Init => {

@@ -1,23 +1,18 @@
 //! `alertctl cluster revoke` and `revocations`.
 
-use std::{path::PathBuf, time::Duration};
+use std::path::PathBuf;
 
 use alert_cluster_config::identity::{Issued, normal_serial};
 use alert_proto::v1 as pb;
 use clap::Args;
-use futures::future::join_all;
-use tokio::time::{sleep, timeout};
 
+use super::rollout;
 use crate::{
     App,
     exit::{Exit, Failure},
     input, limits,
-    output::{say, table},
+    output::table,
 };
-
-/// How long each node has to put the change into force.
-const WAIT: Duration = Duration::from_secs(5);
-const POLL: Duration = Duration::from_millis(100);
 
 /// Arguments of `cluster revoke`.
 #[derive(Args)]
@@ -55,16 +50,10 @@ pub async fn run(app: &App, Revoke { file, serial, undo }: Revoke) -> Result<Exi
     if undo && wanted.iter().any(|it| it.issuer.is_empty()) {
         return Err(Failure::failed(format!("it is still revoked by its number; undo that with --serial {serial}")));
     }
-    let confirm = async |node: &pb::TopologyNode| {
-        let client = app.client.at_node(&node.client_address);
-        while !client.revocations(Default::default()).await.is_ok_and(|list| of_serial(list) == wanted) {
-            sleep(POLL).await;
-        }
+    let is_in_force = async |client: &alert_client::AlertClient| {
+        client.revocations(Default::default()).await.is_ok_and(|list| of_serial(list) == wanted)
     };
-    let confirmed = join_all(nodes.iter().map(async |node| timeout(WAIT, confirm(node)).await.is_ok())).await;
-    let late = Vec::from_iter(
-        nodes.iter().zip(confirmed).filter(|(_, is_confirmed)| !is_confirmed).map(|(node, _)| &node.name),
-    );
+    let late = rollout::late_nodes(app, &nodes, is_in_force).await;
     app.output.value(&serde_json::json!({ "serial": serial, "revoked": !undo, "unconfirmed": late }), || {
         format!(
             "certificate {serial} ({holder}) is {} on {} of {} nodes",
@@ -73,8 +62,7 @@ pub async fn run(app: &App, Revoke { file, serial, undo }: Revoke) -> Result<Exi
             nodes.len()
         )
     })?;
-    late.iter().for_each(|name| say(format_args!("{name} has not confirmed it, and applies it when it catches up")));
-    Ok(if late.is_empty() { Exit::Ok } else { Exit::Partial })
+    Ok(rollout::report(&late))
 }
 
 /// The leader's list, unless `--node` is given.

@@ -30,7 +30,11 @@ enum Change {
         max_age: prost_types::Duration,
     },
     /// Declare that the store has its alerts. Until then, nodes with --await-load give no negative result.
-    Loaded,
+    Loaded {
+        /// Also if you can see no alert, as in a store that only asks live sources.
+        #[arg(long)]
+        allow_empty: bool,
+    },
     /// Stop tracking the age of a source that your bureau synchronises. Its alerts stay.
     Forget {
         /// The source's name.
@@ -55,8 +59,19 @@ pub async fn run(app: &App, arguments: Sources) -> Result<Exit, Failure> {
             Change::Set { source, max_age } => {
                 pb::PutSourceRequest { source, max_age: Some(max_age), ..Default::default() }
             }
-            Change::Loaded => {
-                app.confirm("Searches will report \"no hit\" for everything that the store does not hold.")?;
+            Change::Loaded { allow_empty } => {
+                let rows = app.client.statistics(Default::default()).await?.rows;
+                let count: u64 = rows.iter().filter(|it| it.state() == pb::AlertState::Active).map(|it| it.count).sum();
+                if count == 0 && !allow_empty {
+                    return Err(Failure::failed(
+                        "the store has no active alert that you can see, so every search would report \"no hit\"; import \
+                         the alerts first, or pass --allow-empty",
+                    ));
+                }
+                app.confirm(&format!(
+                    "Active alerts that you can see: {count}.\nSearches will report \"no hit\" for everything that the \
+                     store does not hold."
+                ))?;
                 let (sync, max_age) = (Some(Default::default()), Some(Default::default()));
                 pb::PutSourceRequest { source: Gap::INITIAL_LOAD.into(), sync, max_age, ..Default::default() }
             }

@@ -9,7 +9,6 @@
 //! All pages are in one directory, so links are relative and templates never see the session's secrets. Names, numbers
 //! and alert ids travel in the bodies of POST requests only.
 
-mod caller;
 mod form;
 mod guard;
 mod html;
@@ -17,18 +16,22 @@ mod limits;
 mod pages;
 mod server;
 
-use std::net::Ipv4Addr;
+use std::{net::Ipv4Addr, sync::OnceLock, time::Duration};
 
+use alert_client::pb;
 use clap::Args;
 use tokio::{net::TcpListener, sync::Notify};
 
-use self::{caller::Caller, guard::Guard, pages::cluster::Monitor};
+use self::{guard::Guard, pages::cluster::Monitor};
 use crate::{
     App,
     code_lists::CodeLists,
     exit::{Exit, Failure},
     output::say,
 };
+
+/// A page waits this long for the user's identity.
+const IDENTITY_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Arguments of `console`.
 #[derive(Args)]
@@ -41,12 +44,28 @@ pub struct Arguments {
 /// The state shared by all requests. It holds no personal data.
 struct Console<'a> {
     app: &'a App,
-    caller: Option<Caller>,
+    /// It selects the menu and grants nothing: the nodes check every call. It is set once a node has answered.
+    caller: OnceLock<Option<pb::CallerIdentity>>,
     guard: Guard,
     code_lists: CodeLists,
     monitor: Monitor,
     /// Notified when the user closes the console from a page.
     closed: Notify,
+}
+
+impl Console<'_> {
+    fn caller(&self) -> Option<&pb::CallerIdentity> {
+        self.caller.get()?.as_ref()
+    }
+
+    /// Asks who the user is, until a node has answered. The console also starts during an outage.
+    async fn identify(&self) {
+        if self.caller.get().is_none()
+            && let Ok(Ok(identity)) = tokio::time::timeout(IDENTITY_TIMEOUT, self.app.identity()).await
+        {
+            self.caller.get_or_init(|| identity);
+        }
+    }
 }
 
 pub async fn run(app: &App, Arguments { port }: Arguments) -> Result<Exit, Failure> {
@@ -57,7 +76,7 @@ pub async fn run(app: &App, Arguments { port }: Arguments) -> Result<Exit, Failu
     say("Open this address in a browser on this computer. It works once. Press Ctrl-C to stop the console.");
     let console = Console {
         app,
-        caller: Caller::of(&app.config),
+        caller: OnceLock::new(),
         guard,
         code_lists: CodeLists::default(),
         monitor: Monitor::default(),

@@ -88,6 +88,9 @@ async fn respond(console: &Console<'_>, request: Request<Incoming>) -> Response 
         Access::Opened { cookie, home } => return opened(&cookie, &home),
         Access::Page(path) => path,
     };
+    if !path.contains('.') {
+        console.identify().await;
+    }
     let (status, page) = match (request.method.clone(), path) {
         (Method::GET, "console.css") => {
             return response(StatusCode::OK, "text/css", include_str!("assets/console.css"));

@@ -94,7 +94,7 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
     let (client, run_id) = app.client.with_new_run();
     let app = &App { client, ..app.clone() };
     let (encoding, layout) = (arguments.tables.encoding, arguments.tables.layout.clone().unwrap_or_default());
-    let options = arguments.tables.options(&app.config);
+    let options = arguments.tables.options(app).await?;
     let (_, authority) = options.owner.clone().ok_or_else(|| Failure::usage("sync needs a bureau's certificate"))?;
     let destination = destination(app, &arguments.source, authority, options.today).await?;
     let record = Record::read(app, &destination).await?;

@@ -48,12 +48,12 @@ config:
       - path: /etc/trust/clients-ca.pem
         countries: [GB]
         roles: [bureau, search, search-open, auditor, policy]
-  # The stores must be in S3. See docs/backup.md.
+  # The stores must be in S3 or Azure. See docs/backup.md.
   backup: {}
   log:
     format: json
 
-# A secret with the credentials or CA of the S3 service.
+# A secret with the credentials or CA of the backup store.
 backupSecret: ""
 
 volumes:

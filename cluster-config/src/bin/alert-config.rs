@@ -10,7 +10,11 @@ use alert_cluster_config::{
     dev_ca::{DevCa, Holder},
     dev_cluster::DevCluster,
     identity::roles,
-    sample, sites,
+    sample, signing_request,
+    sites::{
+        self,
+        rehearsal::{Options, Rehearsal},
+    },
 };
 use clap::{Parser, Subcommand, ValueEnum};
 
@@ -36,6 +40,17 @@ enum Verb {
         /// Directory to write to. Existing keys and certificates are kept.
         #[arg(long)]
         out: PathBuf,
+        /// Sign the requests for a year with this private key of a CA (PKCS#8). May be repeated.
+        #[arg(long, value_name = "FILE")]
+        sign_with: Vec<PathBuf>,
+    },
+    /// Writes the private key and the signing request of a node or caller, on its own machine. Run it again to renew.
+    Request {
+        /// The holder's directory, which has a file request.toml.
+        directory: PathBuf,
+        /// Request the certificate for a new key. The present key stays in use until you move the new one in place.
+        #[arg(long)]
+        new_key: bool,
     },
     /// Issues one development certificate (NAME.pem and NAME.key). Creates the CA if it does not exist.
     DevCerts {
@@ -93,6 +108,9 @@ enum Verb {
         /// Also serve the HTTP/JSON API on each node, five ports above its first port.
         #[arg(long)]
         http: bool,
+        /// Use ordinary certificates and identity rules, as 'generate' does. Operators can then add callers.
+        #[arg(long)]
+        generated: bool,
     },
 }
 
@@ -120,7 +138,8 @@ fn run(verb: Verb) -> Result<(), Box<dyn std::error::Error>> {
         Verb::Sample { kind: Kind::Node } => print!("{}", sample::of::<NodeConfig>()),
         Verb::Sample { kind: Kind::Client } => print!("{}", sample::of::<ClientConfig>()),
         Verb::Sample { kind: Kind::Sites } => print!("{}", sites::SAMPLE),
-        Verb::Generate { file, out } => eprintln!("{}", sites::generate(&file, &out)?),
+        Verb::Generate { file, out, sign_with } => eprintln!("{}", sites::generate_and_sign(&file, &out, &sign_with)?),
+        Verb::Request { directory, new_key } => eprintln!("{}", signing_request::write(&directory, new_key)?),
         Verb::Check { kind, file } => {
             check(kind, &file)?;
             eprintln!("{}: the configuration is valid", file.display());
@@ -134,7 +153,17 @@ fn run(verb: Verb) -> Result<(), Box<dyn std::error::Error>> {
             let (certificate, key) = issuer.issue(&holder)?.write(&out, &name)?;
             println!("{}\n{}", certificate.display(), key.display());
         }
-        Verb::DevCluster { out, nodes, base_port, data_centres, home_country, partners, self_forming, http } => {
+        Verb::DevCluster {
+            out,
+            nodes,
+            base_port,
+            data_centres,
+            home_country,
+            partners,
+            self_forming,
+            http,
+            generated,
+        } => {
             let mut cluster =
                 DevCluster { partners, http, ..DevCluster::on_loopback(&out, nodes, &data_centres, base_port) };
             if self_forming {
@@ -143,7 +172,10 @@ fn run(verb: Verb) -> Result<(), Box<dyn std::error::Error>> {
             if home_country != roles::HOME_COUNTRY {
                 cluster.cluster_id = format!("dev-{}", home_country.to_lowercase());
             }
-            let files = cluster.write_for(&home_country)?;
+            let files = match generated {
+                true => Rehearsal::new(&cluster, &home_country, Options::CallerRoles)?.write()?,
+                false => cluster.write_for(&home_country)?,
+            };
             for path in files.nodes.iter().chain(files.clients.iter().map(|(_, path)| path)) {
                 println!("{}", path.display());
             }

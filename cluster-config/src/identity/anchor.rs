@@ -10,10 +10,11 @@ use rustls::{
     server::{WebPkiClientVerifier, danger::ClientCertVerifier},
 };
 use rustls_pki_types::{CertificateDer, UnixTime};
+use x509_parser::certificate::X509Certificate;
 
 use super::{
-    Identity, IdentityError, IdentityRule, RecentCallers, Revocations, Subject, mapping, revocation::has_issued, roles,
-    subject,
+    AddedCaller, AddedCallers, Identity, IdentityError, IdentityRule, RecentCallers, Revocations, Subject, mapping,
+    revocation::has_issued, roles, subject,
 };
 
 /// The verifier follows a holder's certificate and at most six intermediate CAs.
@@ -67,11 +68,11 @@ pub struct Anchor {
     binding: Binding,
     verifier: Arc<dyn ClientCertVerifier>,
     /// Public keys of its certificates, to see that no two anchors share one.
-    keys: BTreeSet<Vec<u8>>,
+    pub(super) keys: BTreeSet<Vec<u8>>,
     /// The public keys of the self-signed ones.
     root_keys: BTreeSet<Vec<u8>>,
     revocations: Revocations,
-    rules: Vec<IdentityRule>,
+    pub(super) rules: Vec<IdentityRule>,
     /// It admits only certificates to which a rule gives a role.
     pub(crate) needs_rule: bool,
     /// It admits no certificate of a subordinate CA.
@@ -130,6 +131,30 @@ impl Anchor {
     pub fn name(&self) -> &str {
         &self.name
     }
+
+    /// True if `rule` sets a role, a country and an authority, and the binding allows all three.
+    pub(super) fn allows(&self, rule: &IdentityRule) -> bool {
+        let Binding { roles, countries, authorities } = &self.binding;
+        [(&rule.role, Some(roles)), (&rule.country, countries.as_ref()), (&rule.authority, authorities.as_ref())]
+            .iter()
+            .all(|(value, allowed)| value.as_ref().is_some_and(|it| allowed.is_none_or(|all| all.contains(it))))
+    }
+}
+
+/// The identity rules that one decision uses.
+#[derive(Clone, Copy)]
+enum Rules<'a> {
+    OfFiles,
+    Added(&'a [AddedCaller]),
+}
+
+impl<'a> Rules<'a> {
+    fn of(self, anchor: &'a Anchor, certificate: &X509Certificate<'_>) -> &'a [IdentityRule] {
+        match self {
+            Self::OfFiles => &anchor.rules,
+            Self::Added(callers) => callers.iter().find_map(|it| it.rule_for(anchor, certificate)).unwrap_or_default(),
+        }
+    }
 }
 
 /// The anchors of one port, and the certificates that are denied whichever CA issued them.
@@ -138,6 +163,7 @@ pub struct Anchors {
     anchors: Vec<Anchor>,
     denied: BTreeSet<String>,
     shared: super::DenyList,
+    pub(crate) added: AddedCallers,
     /// Gets the result of each identification.
     pub(crate) callers: Option<Arc<RecentCallers>>,
 }
@@ -163,7 +189,7 @@ impl Anchors {
             .into_iter()
             .map(|serial| subject::normal_serial(serial).ok_or_else(|| format!("'{serial}' is not a serial number")))
             .collect::<Result<_, _>>()?;
-        Ok(Self { anchors, denied, shared: super::DenyList::default(), callers: None })
+        Ok(Self { anchors, denied, shared: super::DenyList::default(), added: AddedCallers::default(), callers: None })
     }
 
     pub(crate) fn with_deny_list(self, shared: super::DenyList) -> Self {
@@ -193,13 +219,35 @@ impl Anchors {
 
     /// Who presented `chain` (its own certificate first) at `now`.
     pub fn identify(&self, chain: &[CertificateDer<'_>], now: UnixTime) -> Result<Identity, IdentityError> {
-        let result = self.decide(chain, now).or_else(|error| self.decide_on_part(chain, now, &error).ok_or(error));
+        let result = self.identify_with(chain, now, &self.added.get());
         self.callers.iter().for_each(|callers| callers.note(chain, &result, now));
         result
     }
 
+    /// The files decide first. `added` decides only on a valid certificate to which they give no identity.
+    pub(super) fn identify_with(
+        &self,
+        chain: &[CertificateDer<'_>],
+        now: UnixTime,
+        added: &[AddedCaller],
+    ) -> Result<Identity, IdentityError> {
+        let decide = |rules| {
+            self.decide(chain, now, rules).or_else(|error| self.decide_on_part(chain, now, rules, &error).ok_or(error))
+        };
+        match decide(Rules::OfFiles) {
+            Err(IdentityError::Subject { .. }) if !added.is_empty() => decide(Rules::Added(added)),
+            decided => decided,
+        }
+    }
+
     /// A chain may lead past the holder's own anchor to another. The holder could have sent less of it.
-    fn decide_on_part(&self, chain: &[CertificateDer<'_>], now: UnixTime, error: &IdentityError) -> Option<Identity> {
+    fn decide_on_part(
+        &self,
+        chain: &[CertificateDer<'_>],
+        now: UnixTime,
+        rules: Rules<'_>,
+        error: &IdentityError,
+    ) -> Option<Identity> {
         let may_cut = |at: &usize| match error {
             IdentityError::UntrustedIssuer { .. } | IdentityError::Denied { .. } => false,
             // A self-signed CA outlasts the revocation of a cross-certificate.
@@ -207,10 +255,10 @@ impl Anchors {
                 .is_ok_and(|ca| self.anchors.iter().any(|it| it.root_keys.contains(ca.public_key().raw))),
             _ => true,
         };
-        (1..chain.len().min(CHAIN_MAX)).rev().filter(may_cut).find_map(|at| self.decide(&chain[..at], now).ok())
+        (1..chain.len().min(CHAIN_MAX)).rev().filter(may_cut).find_map(|at| self.decide(&chain[..at], now, rules).ok())
     }
 
-    fn decide(&self, chain: &[CertificateDer<'_>], now: UnixTime) -> Result<Identity, IdentityError> {
+    fn decide(&self, chain: &[CertificateDer<'_>], now: UnixTime, rules: Rules<'_>) -> Result<Identity, IdentityError> {
         let (certificate, intermediates) = chain.split_first().ok_or(IdentityError::NoCertificate)?;
         let (serial, mut left) = (subject::serial_number(certificate)?, self.anchors.iter());
         let (parsed, mut anchor) =
@@ -226,10 +274,10 @@ impl Anchors {
                 other.revocations.check(chain)?;
             }
         }
-        let needs_rule = anchor.needs_rule;
+        let needs_rule = anchor.needs_rule || matches!(rules, Rules::Added(_));
         while needs_rule
             && !anchor.is_closed
-            && mapping::apply(&anchor.rules, &parsed).is_ok_and(|it| it.role.is_none())
+            && mapping::apply(rules.of(anchor, &parsed), &parsed).is_ok_and(|it| it.role.is_none())
         {
             let unnamed = || IdentityError::Subject {
                 serial: serial.clone(),
@@ -246,7 +294,7 @@ impl Anchors {
             let reason = format!("files of the partner with the CA '{}' are unusable on this node", anchor.name);
             return Err(IdentityError::Invalid { serial, reason });
         }
-        let subject = Subject::mapped_in(certificate, &anchor.rules, anchor.country.as_deref())?;
+        let subject = Subject::mapped_in(certificate, rules.of(anchor, &parsed), anchor.country.as_deref())?;
         anchor.binding.check(&anchor.name, &subject)?;
         let Subject { country, authority, system, role, node_id, serial } = subject;
         Ok(Identity { country, authority, system, role, node_id, serial, anchor: anchor.name.clone() })
@@ -311,6 +359,10 @@ fn chain_failure(error: TlsFault, serial: String) -> IdentityError {
         }
         TlsFault::InvalidCertificate(E::InvalidPurpose | E::InvalidPurposeContext { .. }) => {
             IdentityError::NotForClients { serial }
+        }
+        other if other.to_string().contains("NameConstraintViolation") => {
+            let reason = "it breaks a name constraint of a CA, or that constraint is on directory names, which are not supported";
+            IdentityError::Invalid { serial, reason: reason.into() }
         }
         other => IdentityError::Invalid { serial, reason: other.to_string() },
     }

@@ -2,16 +2,17 @@
 
 use std::{
     collections::BTreeMap,
+    net::IpAddr,
     sync::{Mutex, PoisonError},
 };
 
 use rustls_pki_types::{CertificateDer, UnixTime};
 
 use super::{Identity, IdentityError, expires_s, subject};
+use crate::expiry::Kind;
 
 const DAY_S: i64 = 24 * 3600;
 const KEPT_S: i64 = 7 * DAY_S;
-const EXPIRY_WARNING_S: i64 = 14 * DAY_S;
 const REFUSAL_WARNING_S: i64 = 15 * 60;
 /// Certificates that were never admitted have a limit of their own, so strangers displace no caller.
 const ADMITTED_MAX: usize = 2048;
@@ -44,7 +45,9 @@ pub struct RecentCaller {
     pub is_locked_out: bool,
     /// It expires soon, and its subject has not moved to a later certificate.
     pub is_expiring: bool,
-    lifetime_s: i64,
+    /// It is admitted, and its subject has not moved to a later certificate.
+    pub(crate) is_current: bool,
+    pub(crate) lifetime_s: i64,
 }
 
 /// The start of the signature, and the subject, issuer and serial number.
@@ -76,15 +79,20 @@ impl RecentCallers {
                     (short(error.to_string()), now.as_secs() as i64, it.refusals + 1)
             }
         }
-        let alike = || all.iter().filter(|(_, other)| other.identity.is_some() == result.is_ok());
-        if is_new
-            && alike().count() >= if result.is_ok() { ADMITTED_MAX } else { STRANGERS_MAX }
-            && let Some(oldest) =
-                alike().min_by_key(|(_, it)| it.admitted_s.max(it.refused_s)).map(|(key, _)| key.clone())
-        {
-            all.remove(&oldest);
-        }
-        all.insert(key, it);
+        insert(&mut all, key, it, is_new);
+    }
+
+    /// Notes a caller that has rejected this node's certificate. It has then sent none, so only its address is known.
+    #[doc(hidden)]
+    pub fn note_distrust(&self, from: IpAddr, now: UnixTime) {
+        let subject = format!("a caller at {from}");
+        let key = (Vec::new(), [subject.clone(), String::new(), String::new()]);
+        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let refusals = all.remove(&key).map_or(0, |it| it.refusals) + 1;
+        let reason = "it does not trust this node's certificate; give it the current file of the cluster CA".into();
+        let refused_s = now.as_secs() as i64;
+        let it = RecentCaller { subject, reason, refused_s, refusals, is_locked_out: true, ..Default::default() };
+        insert(&mut all, key, it, refusals == 1);
     }
 
     /// Those of the last week.
@@ -100,18 +108,30 @@ impl RecentCallers {
             // An empty subject says nothing of the holder.
             let (admitted_s, expires_s) =
                 newest.get(&it.subject).copied().filter(|_| !it.subject.is_empty()).unwrap_or((0, 0));
+            let is_current = it.admitted_s > it.refused_s && expires_s <= it.expires_s;
             RecentCaller {
                 is_locked_out: it.is_locked_out
                     && it.refused_s + REFUSAL_WARNING_S > now_s
                     && admitted_s <= it.refused_s,
-                // A certificate for less than a day is renewed automatically.
-                is_expiring: it.lifetime_s >= DAY_S
-                    && it.admitted_s > it.refused_s
-                    && expires_s <= it.expires_s
-                    && (now_s..now_s + EXPIRY_WARNING_S).contains(&it.expires_s),
+                is_expiring: is_current
+                    && (now_s..now_s + Kind::Caller.notice_s(it.lifetime_s)).contains(&it.expires_s),
+                is_current,
                 ..it.clone()
             }
         };
         all.values().map(judge).collect()
     }
+}
+
+/// An entry that `is_new` among the admitted or the strangers displaces the oldest of a full kind.
+fn insert(all: &mut BTreeMap<Key, RecentCaller>, key: Key, it: RecentCaller, is_new: bool) {
+    let is_admitted = it.identity.is_some();
+    let alike = || all.iter().filter(|(_, other)| other.identity.is_some() == is_admitted);
+    if is_new
+        && alike().count() >= if is_admitted { ADMITTED_MAX } else { STRANGERS_MAX }
+        && let Some(oldest) = alike().min_by_key(|(_, it)| it.admitted_s.max(it.refused_s)).map(|(key, _)| key.clone())
+    {
+        all.remove(&oldest);
+    }
+    all.insert(key, it);
 }

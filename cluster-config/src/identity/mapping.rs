@@ -91,6 +91,27 @@ fn system_name(common_name: &str) -> String {
     format!("{:.47}.{sum:016x}", name.replace(|it: char| !it.is_ascii_alphanumeric(), "_"))
 }
 
+/// The whole subject as conditions. Fails if a rule would ignore a part of it, which may be all that tells two holders
+/// apart.
+pub(super) fn conditions_of(certificate: &X509Certificate<'_>) -> Result<Vec<String>, String> {
+    let mut conditions = Vec::new();
+    for attribute in certificate.subject().iter_attributes() {
+        let name =
+            oid2abbrev(attribute.attr_type(), oid_registry()).map_or(attribute.attr_type().to_id_string(), Into::into);
+        let condition = format!("{name}={}", attribute.as_str().unwrap_or_default());
+        if ATTRIBUTES.contains(&&*name) && has_attribute(certificate, &condition) {
+            conditions.push(condition);
+        } else if name != "CN" || common_name(certificate).is_none() {
+            return Err(format!(
+                "no rule can match the attribute {name} of its subject; state the subject or a URI yourself"
+            ));
+        }
+    }
+    conditions
+        .extend(hosts(certificate).next().filter(|_| common_name(certificate).is_none()).map(|it| format!("DNS={it}")));
+    Ok(conditions)
+}
+
 fn has_attribute(certificate: &X509Certificate<'_>, wanted: &str) -> bool {
     let Some((name, value)) = wanted.split_once('=') else { return false };
     match name {
@@ -113,16 +134,19 @@ impl IdentityRule {
         self.role.as_ref()?.strip_prefix("node:")?.parse().ok().filter(|id| *id > 0)
     }
 
+    /// True if a condition names one machine or person.
+    pub(super) fn names_one(&self) -> bool {
+        self.subject.iter().any(|it| (it.starts_with("DNS=") || it.starts_with("CN=")) && !it.contains('*'))
+            || self.uri.as_ref().is_some_and(|it| !it.ends_with('*'))
+    }
+
     /// The validation errors of this rule alone, each with its key. The caller checks the role against the CA.
     pub(crate) fn faults(&self) -> Vec<(&'static str, String)> {
         let mut faults = Vec::new();
         if self.subject.is_empty() && self.uri.is_none() {
             faults.push(("subject", "the rule would match every certificate; set subject, uri or both".to_owned()));
         }
-        let names_one =
-            self.subject.iter().any(|it| (it.starts_with("DNS=") || it.starts_with("CN=")) && !it.contains('*'))
-                || self.uri.as_ref().is_some_and(|it| !it.ends_with('*'));
-        if self.node_id().is_some() && !names_one {
+        if self.node_id().is_some() && !self.names_one() {
             faults.push(("subject", "a node's rule must name one machine; add DNS=HOST".to_owned()));
         }
         for wanted in &self.subject {

@@ -8,9 +8,11 @@
 //! * [`roles`]: the role names
 //! * `subject`: parses a certificate's subject
 //! * `mapping`: derives an identity from another kind of subject, or from a SAN URI
+//! * `added`: the callers that operators add to the running cluster
 //! * `revocation`: a CA's CRLs and denied serial numbers
 //! * `anchor`: finds the issuing CA and checks that it may assert that identity
 
+mod added;
 mod anchor;
 mod callers;
 mod crl_order;
@@ -21,9 +23,10 @@ mod revocation;
 pub mod roles;
 mod subject;
 
+#[doc(hidden)]
+pub use added::{AddedCaller, AddedCallers, Example};
 pub use anchor::{Anchor, Anchors, Binding};
 pub use callers::{RecentCaller, RecentCallers};
-pub(crate) use crl_order::keep_later_crls;
 pub use deny_list::{DenyList, Issued};
 pub use error::IdentityError;
 pub use mapping::IdentityRule;

@@ -5,6 +5,7 @@
 
 pub(super) mod hierarchy;
 pub(super) mod history;
+mod stored;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -23,27 +24,29 @@ use x509_parser::{
 
 use super::{
     IdentityError,
-    crl_order::version_of,
+    crl_order::Version,
     normal_serial,
     subject::{parse, serial_of, serial_text},
 };
 
+/// The extension that says where the delta CRLs are (RFC 5280, 5.2.6).
+const FRESHEST_CRL: &str = "2.5.29.46";
+
 /// Serial numbers by the DER name of their issuer.
 type ByIssuer = BTreeMap<Vec<u8>, BTreeSet<String>>;
 
-/// The version of each CRL, by its issuer's name, then `#`, the issuer's key and the CRL's scope. A version holds
-/// the CRL number and the time of issue. Further keys, without a `#`, hold their content and the CAs.
+/// The trust history in its stored form: the latest CRLs that a node has had in force, and the CAs that it has seen.
 pub type CrlVersions = BTreeMap<String, String>;
 
 /// A CA's DER name and public key. They stay the same when its certificate is reissued.
 type NameAndKey = (Vec<u8>, Vec<u8>);
 
 /// A CRL whose signature is verified.
-#[derive(Debug)]
-struct Crl {
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Crl {
     signer: NameAndKey,
     scope: String,
-    version: String,
+    version: Version,
     serials: BTreeSet<String>,
     /// Those of `serials` that are only on hold.
     held: BTreeSet<String>,
@@ -72,6 +75,8 @@ pub struct Revocations {
     /// The DER name and public key of each CA that signed a complete CRL.
     covered: BTreeSet<(Vec<u8>, Vec<u8>)>,
     next_update_s: Option<i64>,
+    /// The names of the issuers whose CRL points to delta CRLs.
+    pub(crate) with_deltas: BTreeSet<String>,
     /// The certificates in the CRL file.
     intermediates: Vec<CertificateDer<'static>>,
     /// Those in its own files.
@@ -99,13 +104,16 @@ impl Revocations {
             if is_complete(&crl) {
                 self.covered.insert(name_and_key(signer));
             }
+            if crl.extensions().iter().any(|it| it.oid.to_id_string() == FRESHEST_CRL) {
+                self.with_deltas.insert(crl.issuer().to_string());
+            }
             let held = crl
                 .iter_revoked_certificates()
                 .filter(|it| it.reason_code().is_some_and(|it| it.1 == ReasonCode::CertificateHold));
             let loaded = Crl {
                 signer: name_and_key(signer),
                 scope: scope_of(&crl, signer.public_key().raw),
-                version: version_of(&crl),
+                version: Version::of(&crl),
                 serials: crl.iter_revoked_certificates().map(|entry| serial_text(entry.raw_serial())).collect(),
                 held: held.map(|entry| serial_text(entry.raw_serial())).collect(),
             };

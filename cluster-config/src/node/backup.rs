@@ -11,8 +11,8 @@ use crate::{
 };
 
 settings! {
-    /// Encrypted backups and the audit archive; see docs/backup.md. A store is a directory or s3://BUCKET/PREFIX.
-    /// Changes take effect at the next start.
+    /// Encrypted backups and the audit archive; see docs/backup.md. A store is a directory, s3://BUCKET/PREFIX or
+    /// azure://ACCOUNT/CONTAINER/PREFIX?OPTIONS. Changes take effect at the next start.
     optional BackupSection {
         /// The age public keys that backups are encrypted to. Any one of their secret keys decrypts a backup, so keep
         /// those away from operators. If unset: the node takes no encrypted backups, also not for `alertctl backup`.
@@ -35,7 +35,7 @@ settings! {
         s3_region: Option<String> = None, example "\"eu-west-2\"";
         /// A file that sets aws_access_key_id and aws_secret_access_key. It is read again every 10 s.
         s3_credentials_file: Option<PathBuf> = None, example "\"/etc/alertstore/s3-credentials\"";
-        /// Take credentials from the cloud's instance metadata service instead of a file. If unset: false.
+        /// Use the pod's identity, or else the machine's, instead of a file. If unset: false.
         s3_instance_credentials: Option<bool> = None, example "false";
         /// The CAs of the S3 service (PEM). If unset: those of the operating system.
         s3_ca_file: Option<PathBuf> = None, example "\"/etc/alertstore/tls/s3-ca.pem\"";
@@ -96,11 +96,11 @@ impl BackupSection {
                 let has_one = self.s3_credentials_file.is_some() != (self.s3_instance_credentials == Some(true));
                 let message = "is in S3 and needs either backup.s3_credentials_file or s3_instance_credentials = true";
                 require(has_one, field, message);
-            } else {
+            } else if !store.starts_with("azure://") {
                 require(
                     !store.is_empty() && !store.contains("://"),
                     field,
-                    "must be a directory or s3://BUCKET/PREFIX",
+                    "must be a directory or s3://BUCKET/PREFIX, or start with azure://",
                 );
             }
         }

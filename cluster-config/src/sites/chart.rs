@@ -28,6 +28,7 @@ pub fn write(plan: &Plan, chart: &Chart, out: &Path, staging: &Path) -> Result<S
     let variables = plan.options(TRUST).into_iter().map(|(name, value)| {
         (format!("ALERTD_{}", name.to_uppercase().replace('-', "_")), value.unwrap_or("true".into()))
     });
+    let variables = variables.chain(plan.variables().into_iter().map(|(name, value)| (name.into(), value)));
     // A node reads these files only when it starts.
     let policy = plan.files.iter().filter(|(name, _)| *name == OFFICER_POLICY || name.starts_with("provider-"));
     let checksum = BuildHasherDefault::<DefaultHasher>::new().hash_one(Vec::from_iter(policy));

@@ -63,6 +63,22 @@ impl Plan {
                 )?;
             }
         }
+        let is_chart = matches!(self.target, Target::Chart(_));
+        require(!(self.sites.own_keys && is_chart), "own_keys is for the package; with the chart, use cert-manager")?;
+        for role in self.sites.added_callers.iter().flat_map(|it| &it.roles) {
+            require(
+                role != roles::NODE && roles::KNOWN.contains(&&**role),
+                format!("added_callers: unknown role '{role}'"),
+            )?;
+        }
+        for value in self.sites.proxy.iter().chain(&self.sites.no_proxy) {
+            // They go unquoted into a unit file, which every user can read.
+            let is_plain = value.chars().all(|it| it.is_ascii_alphanumeric() || ".,:/[]*_-".contains(it));
+            require(is_plain, "proxy and no_proxy take only addresses, without spaces or a password")?;
+        }
+        let is_url = |it: &String| it.starts_with("http://") || it.starts_with("https://");
+        require(self.sites.proxy.as_ref().is_none_or(is_url), "proxy must be an http:// or https:// URL")?;
+        require(self.sites.proxy.is_some() || self.sites.no_proxy.is_none(), "no_proxy needs a proxy")?;
         check_groups(&self.sites)
     }
 }

@@ -16,11 +16,25 @@ pub struct Sites {
     pub crl: Option<PathBuf>,
     pub load_balancer: Option<String>,
     pub officer_policy: Option<PathBuf>,
+    #[serde(default)]
+    pub own_keys: bool,
+    pub proxy: Option<String>,
+    pub no_proxy: Option<String>,
     pub callers: Vec<Caller>,
+    pub added_callers: Option<Bounds>,
     pub package: Option<Package>,
     pub chart: Option<Chart>,
     #[serde(default)]
     pub settings: toml::Table,
+}
+
+/// What `alertctl caller add` may make of a certificate.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Bounds {
+    pub roles: Vec<String>,
+    /// Of national callers; `None` = any.
+    pub authorities: Option<Vec<String>>,
 }
 
 #[derive(Clone, Deserialize)]

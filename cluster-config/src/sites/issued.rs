@@ -11,18 +11,19 @@ use std::{
 use data_encoding::HEXLOWER;
 use rustls_pki_types::{CertificateDer, UnixTime, pem::PemObject};
 
-use super::{Result, pem, plan::CALLER_CA_PREFIX, read, require, write};
+use super::{Result, plan::CALLER_CA_PREFIX, read, require, write};
 use crate::{
-    identity::{CrlVersions, Identity, IdentityError, expires_s, parse_certificate, peer_identity},
-    tls::{NodeTls, NodeTlsSet, read_certificates},
+    identity::{History, Identity, IdentityError, expires_s, parse_certificate, peer_identity},
+    node::TlsSection,
+    tls::{Trust, read_certificates, to_pem},
 };
 
 /// It has one PEM file for each certificate. The first line has the identity that the nodes were last told to give it.
 pub const DIRECTORY: &str = "issued";
 /// Unlike the running nodes, one with an empty disk would accept an earlier CRL, or none.
 const CRL_VERSIONS: &str = "crl-versions.json";
-const PREFIX: &str = "Admitted as ";
-const NOBODY: &str = "nobody";
+pub const PREFIX: &str = "Admitted as ";
+pub const NOBODY: &str = "nobody";
 
 pub type Chain = Vec<CertificateDer<'static>>;
 
@@ -37,7 +38,7 @@ struct Entry {
 #[derive(Default)]
 pub struct IssuedCertificates {
     entries: Vec<Entry>,
-    crls: CrlVersions,
+    history: History,
 }
 
 pub fn identity(country: &str, authority: &str, system: &str, role: &str) -> String {
@@ -49,7 +50,7 @@ fn identity_of(it: &Identity) -> String {
 }
 
 /// Tries both ports.
-fn identify(chain: &[CertificateDer<'_>], tls: &NodeTlsSet) -> std::result::Result<Identity, IdentityError> {
+fn identify(chain: &[CertificateDer<'_>], tls: &Trust) -> std::result::Result<Identity, IdentityError> {
     peer_identity(chain, &tls.raft_anchors).or_else(|_| peer_identity(chain, &tls.client_anchors))
 }
 
@@ -86,17 +87,17 @@ impl Entry {
     }
 
     fn text(&self) -> String {
-        format!("{PREFIX}{}\n{}", self.identity, pem(&self.chain))
+        format!("{PREFIX}{}\n{}", self.identity, to_pem(&self.chain))
     }
 
     /// Checks at the time of expiry, because a node does not look up an expired certificate.
-    fn is_revoked(&self, tls: &NodeTlsSet) -> bool {
+    fn is_revoked(&self, tls: &Trust) -> bool {
         let last = UnixTime::since_unix_epoch(Duration::from_secs(expires_s(&self.chain).unwrap_or(0) as u64));
         let found = tls.client_anchors.identify(&self.chain, last);
         matches!(found, Err(IdentityError::Revoked { .. } | IdentityError::Denied { .. }))
     }
 
-    fn how_to_deny(&self, found: &Identity, tls: &NodeTlsSet) -> Result<String> {
+    fn how_to_deny(&self, found: &Identity, tls: &Trust) -> Result<String> {
         // A deny list can name the issuer only if that is in the CA's file.
         let certificate = parse_certificate(&self.chain[0])?;
         let issuer = certificate.issuer().iter_common_name().last().filter(|_| identify(&self.chain[..1], tls).is_ok());
@@ -134,7 +135,8 @@ impl IssuedCertificates {
         entries.sort_by(|one, other| one.path.cmp(&other.path));
         let path = directory.join(CRL_VERSIONS);
         let crls = std::fs::read(&path).map_err(|error| explain(&path, &error))?;
-        Ok(Self { entries, crls: serde_json::from_slice(&crls).map_err(|error| explain(&path, &error))? })
+        let crls = serde_json::from_slice(&crls).map_err(|error| explain(&path, &error))?;
+        Ok(Self { entries, history: History::decode(&crls).map_err(|error| explain(&path, &error))? })
     }
 
     pub fn contains(&self, chain: &Chain) -> bool {
@@ -150,7 +152,7 @@ impl IssuedCertificates {
     }
 
     /// Adds a current holder's certificate, if `tls` gives it the intended identity.
-    pub fn add(&mut self, name: &str, identity: &str, chain: Chain, tls: &NodeTlsSet) -> Result<()> {
+    pub fn add(&mut self, name: &str, identity: &str, chain: Chain, tls: &Trust) -> Result<()> {
         let found = identity_of(&identify(&chain, tls)?);
         let remedy = "keep the request's CN, and narrow any operator's subject that matches it";
         require(found == identity, format!("it identifies {found}, not {identity}; {remedy}"))?;
@@ -170,15 +172,17 @@ impl IssuedCertificates {
     }
 
     /// Fails for an earlier or missing CRL, because a new node would know only the generated files.
-    pub fn advance_crls(&mut self, node: &NodeTls) -> Result<()> {
+    /// Returns the trust of a node that knows the revocations of earlier runs.
+    pub fn advance_crls(&mut self, section: &TlsSection) -> Result<Trust> {
         let explain = |error| format!("{error}. To go back on purpose, put {{}} in {DIRECTORY}/{CRL_VERSIONS}.");
-        self.crls = node.require_crls(self.crls.clone()).map_err(|error| explain(error.to_string()))?;
-        let set = node.current();
-        set.faults().iter().chain(set.lost_crls()).try_for_each(|fault| Err(explain(fault.clone()).into()))
+        let trust = Trust::open(section, &self.history).map_err(|error| explain(error.to_string()))?;
+        trust.faults().iter().chain(trust.lost_crls()).try_for_each(|fault| Err(explain(fault.clone())))?;
+        self.history = trust.advance(std::mem::take(&mut self.history));
+        Ok(trust)
     }
 
     /// Fails unless `tls` rejects each certificate or keeps its identity. A rejected one must then stay rejected.
-    pub fn update(&mut self, tls: &NodeTlsSet) -> Result<()> {
+    pub fn update(&mut self, tls: &Trust) -> Result<()> {
         let mut conflicts = Vec::new();
         // A holder can present the intermediate CAs of any other.
         let intermediates: HashSet<_> =
@@ -208,7 +212,7 @@ impl IssuedCertificates {
     }
 
     pub fn write(&self, directory: &Path) -> Result<()> {
-        write(&directory.join(CRL_VERSIONS), serde_json::to_vec_pretty(&self.crls)?)?;
+        write(&directory.join(CRL_VERSIONS), serde_json::to_vec_pretty(&self.history.encode())?)?;
         self.entries
             .iter()
             .try_for_each(|it| write(&directory.join(it.path.file_name().unwrap_or_default()), it.text()))

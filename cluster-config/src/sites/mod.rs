@@ -3,6 +3,8 @@
 //! * `description`: the input; `checks`: its validation; `plan`: the configuration that follows from it
 //! * `order`: the order of its client CAs
 //! * `requests`: keys and signing requests; `issued`: the record of their certificates
+//! * `own_keys`: the files of holders that make their own keys
+//! * `rehearsal`: the same trust settings for a cluster on one machine
 //! * `package`, `chart`: the files that only one target needs
 
 mod chart;
@@ -10,25 +12,33 @@ mod checks;
 mod description;
 mod issued;
 mod order;
+mod own_keys;
 mod package;
 mod plan;
+#[doc(hidden)]
+pub mod rehearsal;
 mod requests;
 
-use std::{collections::BTreeSet, fs, path::Path, sync::Arc};
+use std::{
+    collections::BTreeSet,
+    fs,
+    path::{Path, PathBuf},
+};
 
-use data_encoding::BASE64;
-use rustls_pki_types::CertificateDer;
+use rustls_pki_types::UnixTime;
 
 use self::{
     description::Target,
     issued::IssuedCertificates,
     plan::{Plan, TOKEN_KEY},
-    requests::Credentials,
+    requests::{Credentials, Signer},
 };
 use crate::{
     Config, NodeConfig,
     dev_ca::{private_directory, write_private, write_token_key},
-    tls::{NodeTls, NodeTlsSet},
+    expiry::{End, Expiry, Kind},
+    identity::History,
+    tls::{NodeTls, Trust},
 };
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
@@ -44,13 +54,20 @@ pub fn check(description: &Path) -> Result<()> {
 }
 
 /// Writes a signing request for each missing certificate. Once none is missing, it checks them as a node would, and
-/// writes all configuration. Returns the operator's next step.
+/// writes all configuration. With `own_keys`, it writes that at once. Returns the operator's next step.
 pub fn generate(description: &Path, out: &Path) -> Result<String> {
+    generate_and_sign(description, out, &[])
+}
+
+/// [`generate`], which also signs the requests for the CAs whose private keys are in the files `ca_keys`.
+#[doc(hidden)]
+pub fn generate_and_sign(description: &Path, out: &Path, ca_keys: &[PathBuf]) -> Result<String> {
     let mut plan = Plan::read(description)?;
+    let signers = ca_keys.iter().map(|it| Signer::read(&plan, it)).collect::<Result<Vec<_>>>()?;
     claim(out, &format!("{} in {}", plan.sites.cluster_id, plan.sites.country))?;
     plan.files.insert(TOKEN_KEY.into(), read(&out.join("keys").join(TOKEN_KEY))?);
     let mut issued = IssuedCertificates::read(out)?;
-    let unsigned = requests::write(&plan, out, &issued)?;
+    let unsigned = if plan.sites.own_keys { Vec::new() } else { requests::write(&plan, out, &issued, &signers)? };
     if !unsigned.is_empty() {
         return Ok(format!(
             "Have your CA sign these requests in {0}/requests: {1}.\n\
@@ -95,68 +112,73 @@ fn write_nodes(
     out: &Path,
     staging: &Path,
     issued: &mut IssuedCertificates,
-) -> Result<(Arc<NodeTlsSet>, String)> {
-    let (mut nodes, mut warnings) = (Vec::new(), BTreeSet::new());
+) -> Result<(Trust, BTreeSet<String>)> {
+    let (mut shared, mut warnings) = (None, BTreeSet::new());
     for node in &plan.nodes {
         let (directory, credentials) = (staging.join("nodes").join(&node.name), Credentials::of(out, &node.name));
         plan.files.iter().try_for_each(|(name, bytes)| write(&directory.join("tls").join(name), bytes))?;
         write(&directory.join("node.toml"), format!("{NOTICE}{}", toml::to_string(&plan.node_config(node)?)?))?;
         let mut config = NodeConfig::load(&directory.join("node.toml"))?;
-        (config.tls.certificate, config.tls.key) =
-            (Some(credentials.certificate.clone()), Some(credentials.key.clone()));
-        if let Some(host) = &plan.sites.load_balancer {
-            config.advertise.client = Some(plan.address(host, 0));
+        let named = |message: String| plan.with_source_names(message, &directory.join("tls"));
+        let explain = |error: &dyn std::fmt::Display| format!("{}: {}", node.name, named(error.to_string()));
+        if !plan.sites.own_keys {
+            (config.tls.certificate, config.tls.key) =
+                (Some(credentials.certificate.clone()), Some(credentials.key.clone()));
+            if let Some(host) = &plan.sites.load_balancer {
+                config.advertise.client = Some(plan.address(host, 0));
+            }
+            let tls = NodeTls::open(&config).map_err(|error| format!("{}\n{TO_REPLACE}", explain(&error)))?.current();
+            tls.faults().iter().try_for_each(|fault| Err(explain(fault)))?;
+            warnings.extend(tls.cas.iter().filter_map(|it| it.sibling_warning.clone()).map(named));
+            credentials.copy_to(&directory.join("tls/node"))?;
         }
-        let explain = |error: &dyn std::fmt::Display| {
-            format!("{}: {}", node.name, plan.with_source_names(error.to_string(), &directory.join("tls")))
-        };
-        let opened = NodeTls::open(&config).map_err(|error| format!("{}\n{TO_REPLACE}", explain(&error)))?;
-        let tls = opened.current();
-        tls.faults().iter().try_for_each(|fault| Err(explain(fault)))?;
-        issued.advance_crls(&opened).map_err(|error| explain(&error))?;
-        credentials.copy_to(&directory.join("tls/node"))?;
-        // Only this set knows the revocations of earlier runs.
-        let recorded = opened.current();
-        recorded.exposures().iter().try_for_each(|exposure| Err(explain(exposure)))?;
-        let found = tls.cas.iter().filter_map(|it| it.sibling_warning.clone()).chain(recorded.warnings());
-        warnings.extend(found.map(|it| format!("Warning: {}\n", plan.with_source_names(it, &directory.join("tls")))));
-        nodes.push(tls);
+        if shared.is_none() {
+            let trust = Trust::open(&config.tls, &History::default()).map_err(|error| explain(&error))?;
+            trust.faults().iter().try_for_each(|fault| Err(explain(fault)))?;
+            let recorded = issued.advance_crls(&config.tls).map_err(|error| explain(&error))?;
+            recorded.exposures().iter().try_for_each(|exposure| Err(explain(exposure)))?;
+            let chains = trust.cas().into_iter().filter_map(|it| it.sibling_warning);
+            warnings.extend(chains.chain(recorded.warnings()).chain(trust.delta_warnings()).map(named));
+            shared = Some(trust);
+        }
     }
-    warnings.extend(plan.policy_warnings.iter().map(|it| format!("Warning: {it}\n")));
-    Ok((nodes.swap_remove(0), String::from_iter(warnings)))
+    Ok((shared.ok_or("it has no node")?, warnings))
 }
 
 fn write_all(plan: &Plan, out: &Path, staging: &Path, issued: &mut IssuedCertificates) -> Result<String> {
-    let (tls, warnings) = write_nodes(plan, out, staging, issued)?;
-    for holder in requests::holders(plan) {
+    let ((trust, mut warnings), now_s) = (write_nodes(plan, out, staging, issued)?, UnixTime::now().as_secs() as i64);
+    let mut expiries = Expiry::of_cas(&trust.cas(), now_s);
+    for holder in requests::holders(plan).into_iter().filter(|_| !plan.sites.own_keys) {
         let credentials = Credentials::of(out, holder.name);
         let chain = credentials.chain().map_err(|error| format!("{error}\n{TO_REPLACE}"))?;
+        let kind = if holder.is_node() { Kind::Node } else { Kind::Caller };
+        expiries.extend(End::of(&chain).map(|end| Expiry::new(kind, holder.name, end, now_s)));
         let chain = issued::with_issuer(chain, plan.files.values())?;
-        let added = issued.add(holder.name, &holder.identity, chain, &tls);
+        let added = issued.add(holder.name, &holder.identity, chain, &trust);
         added.map_err(|error| format!("{}: {error}\n{TO_REPLACE}", credentials.certificate.display()))?;
     }
-    issued.update(&tls)?;
+    issued.update(&trust)?;
     issued.write(&staging.join(issued::DIRECTORY))?;
+    own_keys::record_names(plan, out, staging)?;
     for caller in &plan.sites.callers {
         let (directory, credentials) = (staging.join("callers").join(&caller.name), Credentials::of(out, &caller.name));
         write(&directory.join("client.toml"), format!("{NOTICE}{}", plan.client_config(caller).to_toml()))?;
         write(&directory.join(plan::CLUSTER_CA), &plan.files[plan::CLUSTER_CA])?;
-        if caller.subject.is_none() {
+        if caller.subject.is_none() && !plan.sites.own_keys {
             credentials.copy_to(&directory.join("client"))?;
         }
     }
-    let next = match &plan.target {
+    let mut next = match &plan.target {
         Target::Package(package) => package::write(plan, package, out, staging),
         Target::Chart(chart) => chart::write(plan, chart, out, staging),
     }?;
-    Ok(warnings + &next)
-}
-
-fn pem(certificates: &[CertificateDer<'_>]) -> String {
-    String::from_iter(certificates.iter().map(|certificate| {
-        let lines = String::from_iter(certificate.chunks(48).map(|it| BASE64.encode(it) + "\n"));
-        format!("-----BEGIN CERTIFICATE-----\n{lines}-----END CERTIFICATE-----\n")
-    }))
+    if plan.sites.own_keys {
+        warnings.extend(own_keys::write_requests(plan, out, staging)?);
+        next +=
+            "\nA caller with a file request.toml runs 'alert-config request' on its directory, and has that signed.";
+    }
+    warnings.extend(expiries.into_iter().filter_map(|it| it.warning).chain(plan.warnings.clone()));
+    Ok(String::from_iter(warnings.iter().map(|it| format!("Warning: {it}\n"))) + &next)
 }
 
 fn require(holds: bool, message: impl Into<String>) -> Result<()> {

@@ -26,16 +26,22 @@ impl Package {
     }
 }
 
+/// The lines of `node.options`, apart from the mounts.
+pub fn options(plan: &Plan) -> Vec<String> {
+    let line = |(name, value): (&str, Option<String>)| match value {
+        Some(value) => format!("--{name}={value}\n"),
+        None => format!("--{name}\n"),
+    };
+    plan.options("tls").into_iter().chain([("rejoin", None)]).map(line).collect()
+}
+
 pub fn write(plan: &Plan, package: &Package, out: &Path, staging: &Path) -> Result<String> {
     let mounts = package.mounts.as_deref().unwrap_or(std::slice::from_ref(&package.data_directory));
     let mounts = mounts.iter().map(|it| plain(it)).collect::<Result<Vec<_>>>()?;
-    let mut options = plan.options("tls");
-    options.push(("rejoin", None));
-    options.extend((!mounts.is_empty()).then(|| ("require-mounts", Some(mounts.join(",")))));
-    let options = String::from_iter(options.iter().map(|(name, value)| match value {
-        Some(value) => format!("--{name}={value}\n"),
-        None => format!("--{name}\n"),
-    }));
+    let mut options = options(plan);
+    options.extend((!mounts.is_empty()).then(|| format!("--require-mounts={}\n", mounts.join(","))));
+    let variables =
+        String::from_iter(plan.variables().iter().map(|(name, value)| format!("Environment={name}={value}\n")));
 
     let stores = ["store", "audit_store"].into_iter().filter_map(|key| plan.shared["backup"][key].as_str());
     let stores = stores.map(Path::new).filter(|it| it.is_absolute()).map(plain);
@@ -43,14 +49,14 @@ pub fn write(plan: &Plan, package: &Package, out: &Path, staging: &Path) -> Resu
     let stores =
         stores.map(|it| Ok(format!("ReadWritePaths=-{}\n", it?))).collect::<Result<std::collections::BTreeSet<_>>>()?;
     let unit = format!(
-        "{NOTICE}[Unit]\nRequiresMountsFor={data} {}\n\n[Service]\nReadWritePaths={data}\n{}",
+        "{NOTICE}[Unit]\nRequiresMountsFor={data} {}\n\n[Service]\nReadWritePaths={data}\n{}{variables}",
         mounts.join(" "),
         String::from_iter(stores),
         data = plain(&package.data_directory)?,
     );
     for node in &plan.nodes {
         let directory = staging.join("nodes").join(&node.name);
-        super::write(&directory.join("node.options"), format!("{NOTICE}{options}"))?;
+        super::write(&directory.join("node.options"), format!("{NOTICE}{}", options.concat()))?;
         super::write(&directory.join("sites.conf"), &unit)?;
         crate::dev_ca::write(&directory.join("install"), include_bytes!("install"), 0o700)?;
     }

@@ -11,19 +11,19 @@ use toml::{Table, Value, toml};
 
 use super::{
     Result,
-    description::{CLIENT_PORT, Caller, Node, Sites, Target},
+    description::{Bounds, CLIENT_PORT, Caller, Node, Sites, Target},
     read, require,
 };
 use crate::{
     ClientConfig, Config, NodeConfig,
-    client::{CallerSection, ClientTlsSection, ClusterSection},
     identity::{IdentityRule, parse_certificate, roles},
     node::ClientCa,
     officer_policy::PolicyFile,
-    tls::read_certificates,
+    signing_request::{CALLER_FILES, common_name},
+    tls::{read_certificates, to_pem},
 };
 
-pub const CLUSTER_CA: &str = "cluster-ca.pem";
+pub const CLUSTER_CA: &str = CALLER_FILES[2];
 /// The files of another CA are named after its first caller.
 pub const CALLER_CA_PREFIX: &str = "ca-of-";
 pub const TOKEN_KEY: &str = "token.key";
@@ -37,10 +37,10 @@ pub struct Plan {
     pub shared: Table,
     /// The content of those files, by name.
     pub files: BTreeMap<String, Vec<u8>>,
-    pub policy_warnings: Vec<String>,
+    pub warnings: Vec<String>,
     sources: BTreeMap<String, PathBuf>,
     /// That of the description.
-    directory: PathBuf,
+    pub directory: PathBuf,
 }
 
 /// Adds generated keys to the operator's own.
@@ -56,13 +56,30 @@ fn merge(into: &mut Table, generated: Table) -> Result<()> {
     Ok(())
 }
 
+impl Bounds {
+    /// Lets the entry of the cluster's own CA allow the national callers within these bounds.
+    fn widen(&self, entry: &mut ClientCa) {
+        let add = |list: &mut Vec<String>, more: &[String]| {
+            let new = Vec::from_iter(more.iter().filter(|it| !list.contains(it)).cloned());
+            list.extend(new);
+        };
+        let mut national = self.roles.clone();
+        national.retain(|it| it != roles::OPERATOR && it != roles::PARTNER);
+        add(&mut entry.roles, &national);
+        match &self.authorities {
+            Some(authorities) => add(entry.authorities.get_or_insert_default(), authorities),
+            None => entry.authorities = None,
+        }
+    }
+}
+
 impl Plan {
     pub fn read(path: &Path) -> Result<Self> {
         let (text, directory) = (read(path)?, std::path::absolute(path)?.with_file_name(""));
         Self::parse(&text, directory).map_err(|error| format!("{}: {error}", path.display()).into())
     }
 
-    fn parse(text: &[u8], directory: PathBuf) -> Result<Self> {
+    pub fn parse(text: &[u8], directory: PathBuf) -> Result<Self> {
         let mut sites: Sites = toml::from_slice(text)?;
         let target = match (sites.package.take(), sites.chart.take()) {
             (Some(package), None) => Target::Package(package),
@@ -76,8 +93,8 @@ impl Plan {
                 }
             }
         }
-        let (nodes, (shared, files, policy_warnings, sources)) = (target.nodes(), Default::default());
-        let mut plan = Self { sites, target, nodes, shared, files, policy_warnings, sources, directory };
+        let (nodes, (shared, files, warnings, sources)) = (target.nodes(), Default::default());
+        let mut plan = Self { sites, target, nodes, shared, files, warnings, sources, directory };
         plan.check()?;
         plan.add_settings()?;
         plan.add_trust()?;
@@ -100,7 +117,7 @@ impl Plan {
         require(!leaks, format!("{} holds a private key; use a copy without it", source.display()))?;
         // Callers' tools, such as curl, read only PEM.
         let der = CertificateDer::from(&*content);
-        let content = if parse_certificate(&der).is_ok() { super::pem(&[der]).into() } else { content };
+        let content = if parse_certificate(&der).is_ok() { to_pem(&[der]).into() } else { content };
         self.files.insert(name.into(), content);
         self.sources.insert(name.into(), source);
         Ok(format!("tls/{name}"))
@@ -136,8 +153,20 @@ impl Plan {
         for key in ["store", "audit_store"] {
             let store = backup[key].as_str().unwrap_or_default();
             let is_shared =
-                store.starts_with("s3://") || store.starts_with('/') && matches!(self.target, Target::Package(_));
-            require(is_shared, format!("settings.backup.{key} must be in S3 or, for the package, an absolute path"))?;
+                store.contains("://") || store.starts_with('/') && matches!(self.target, Target::Package(_));
+            require(
+                is_shared,
+                format!("settings.backup.{key} must be in S3 or Azure or, for the package, an absolute path"),
+            )?;
+        }
+        let keys = |name| backup.get(name).and_then(Value::as_array).cloned();
+        let for_backups = keys("recipients").unwrap_or_default();
+        if keys("audit_recipients").is_none_or(|all| all.iter().all(|it| for_backups.contains(it))) {
+            self.warnings.push(
+                "auditors would need a key that also opens the backups; add a key of their own to \
+                 settings.backup.audit_recipients"
+                    .into(),
+            );
         }
         self.carry_value(backup.get_mut("s3_credentials_file"), "s3-credentials")?;
         self.carry_value(backup.get_mut("s3_ca_file"), "s3-ca.pem")?;
@@ -214,6 +243,17 @@ impl Plan {
             }
             entry.identities.get_or_insert_default().push(rule);
         }
+        if let Some(bounds) = &self.sites.added_callers {
+            let (countries, roles, authorities) = (vec![self.sites.country.clone()], Vec::new(), Some(Vec::new()));
+            let (path, crl) = (cluster_ca.clone().into(), cluster_crl.clone().map(PathBuf::from));
+            let unused = ClientCa { path, crl, countries, roles, authorities, deny_serials: None, identities: None };
+            bounds.widen(entries.entry(ca).or_insert(unused));
+            entries.retain(|_, it| !it.roles.is_empty());
+            let partners = entries.values_mut().filter(|it| !it.is_national());
+            partners
+                .filter(|_| bounds.roles.iter().any(|it| it == roles::PARTNER))
+                .for_each(|it| it.authorities = None);
+        }
         let with_cas = entries.into_values().map(|it| (it.clone(), self.certificates(|name| it.path.ends_with(name))));
         let entries = super::order::order(with_cas.collect(), &self.certificates(|_| true));
         let (rules, entries) = (Value::try_from(cluster_rules)?, Value::try_from(entries)?);
@@ -237,8 +277,8 @@ impl Plan {
     fn add_officer_policy(&mut self) -> Result<()> {
         let Some(path) = self.sites.officer_policy.as_ref().map(|it| self.directory.join(it)) else { return Ok(()) };
         let text = String::from_utf8_lossy(&read(&path)?).into_owned();
-        self.policy_warnings =
-            PolicyFile::parse(&text).map_err(|error| format!("{}: {error}", path.display()))?.warnings();
+        self.warnings
+            .extend(PolicyFile::parse(&text).map_err(|error| format!("{}: {error}", path.display()))?.warnings());
         let mut policy: Table = text.parse()?;
         for ((_, provider), number) in
             policy.get_mut("providers").and_then(Value::as_table_mut).into_iter().flatten().zip(1..)
@@ -253,9 +293,15 @@ impl Plan {
         Ok(())
     }
 
-    /// It has the cluster's id, because the CA may also issue for other purposes.
     pub fn common_name(&self, caller: &Caller) -> String {
-        format!("{}.{}", caller.name, self.sites.cluster_id)
+        common_name(&caller.name, &self.sites.cluster_id)
+    }
+
+    /// The environment variables of `alertd` for both targets.
+    pub fn variables(&self) -> Vec<(&'static str, String)> {
+        let Sites { proxy, no_proxy, .. } = &self.sites;
+        let all = [("HTTP_PROXY", proxy), ("HTTPS_PROXY", proxy), ("NO_PROXY", no_proxy)];
+        all.into_iter().filter_map(|(name, value)| Some((name, value.clone()?))).collect()
     }
 
     /// The address of the port that is `offset` above the client port.
@@ -271,6 +317,8 @@ impl Plan {
         if self.sites.officer_policy.is_some() {
             all.push(("officer-policy", Some(format!("{directory}/{OFFICER_POLICY}"))));
         }
+        let bounds = self.sites.added_callers.iter().filter(|it| !it.roles.is_empty());
+        all.extend(bounds.map(|it| ("caller-roles", Some(it.roles.join(",")))));
         all
     }
 
@@ -314,25 +362,7 @@ impl Plan {
             .as_ref()
             .filter(|_| is_balanced)
             .map_or(self.nodes.iter().map(|it| &it.host).collect(), |it| vec![it]);
-        let purpose = match &*caller.role {
-            roles::OPERATOR => "cluster-operation",
-            roles::SEARCH | roles::SEARCH_OPEN | roles::PARTNER => "border-control",
-            _ => "alert-management",
-        };
-        let [certificate, key, cluster_ca] = ["client.pem", "client.key", CLUSTER_CA].map(|it| Some(it.into()));
-        ClientConfig {
-            cluster: ClusterSection {
-                seeds: hosts.into_iter().map(|host| self.address(host, 0)).collect(),
-                data_centre: None,
-                cluster_id: Some(self.sites.cluster_id.clone()),
-            },
-            caller: CallerSection {
-                officer: Some(caller.name.clone()),
-                purpose: Some(purpose.into()),
-                agreement_id: (caller.role == roles::PARTNER)
-                    .then(|| format!("agreement-{}", caller.country.to_lowercase())),
-            },
-            tls: ClientTlsSection { certificate, key, cluster_ca, ..Default::default() },
-        }
+        let seeds = hosts.into_iter().map(|host| self.address(host, 0)).collect();
+        ClientConfig::of_caller(&self.sites.cluster_id, seeds, &caller.name, &caller.role, &caller.country)
     }
 }

@@ -1,10 +1,13 @@
 //! Private keys and certificate signing requests.
 
-use std::path::{Path, PathBuf};
-
-use rcgen::{
-    CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, KeyPair, KeyUsagePurpose, PublicKeyData,
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    time::{Duration, SystemTime},
 };
+
+use rcgen::{CertificateParams, IsCa, Issuer, KeyPair, PublicKeyData};
+use rustls_pki_types::CertificateDer;
 
 use super::{
     Result,
@@ -12,10 +15,17 @@ use super::{
     plan::Plan,
     read, require,
 };
-use crate::{dev_ca::private_directory, identity::roles, tls::read_chain};
+use crate::{
+    dev_ca::private_directory,
+    identity::{parse_certificate, roles},
+    signing_request::{COMMON_NAME_BYTES_MAX, Wanted, key_at},
+    tls::{provider, read_certificates, read_chain, to_pem},
+};
 
-/// RFC 5280's limit.
-const COMMON_NAME_BYTES_MAX: usize = 64;
+/// How long a certificate is valid that the generator signs.
+const VALIDITY: Duration = Duration::from_secs(365 * 24 * 3600);
+/// It is valid from this long ago, because clocks differ.
+const BACKDATING: Duration = Duration::from_secs(600);
 
 /// The files of one node or caller in the output directory.
 pub struct Credentials {
@@ -34,58 +44,112 @@ impl Credentials {
 
     /// Writes `STEM.pem` and `STEM.key`. Other TLS libraries need PEM form, with the holder's certificate first.
     pub fn copy_to(&self, stem: &Path) -> Result<()> {
-        super::write(&stem.with_extension("pem"), super::pem(&self.chain()?))?;
+        super::write(&stem.with_extension("pem"), to_pem(&self.chain()?))?;
         super::write(&stem.with_extension("key"), read(&self.key)?)
     }
 }
 
-/// A node or caller whose key is generated.
+/// A node or caller whose certificate is requested for this cluster.
 pub struct Holder<'a> {
     pub name: &'a str,
     pub identity: String,
-    subject: [String; 3],
-    hosts: Vec<String>,
+    pub wanted: Wanted,
+    /// The file of the CA that must sign.
+    pub ca: PathBuf,
+}
+
+impl Holder<'_> {
+    pub fn is_node(&self) -> bool {
+        !self.wanted.hosts.is_empty()
+    }
+
+    /// Its directory, relative to the output.
+    pub fn directory(&self) -> PathBuf {
+        Path::new(if self.is_node() { "nodes" } else { "callers" }).join(self.name)
+    }
+
+    /// Its certificate, before it is signed.
+    pub fn to_sign(&self) -> Result<CertificateParams> {
+        let (mut params, now, mut serial) = (self.wanted.params()?, SystemTime::now(), [0; 16]);
+        provider().secure_random.fill(&mut serial).map_err(|_| "failed to get random bytes")?;
+        (params.not_before, params.not_after) = ((now - BACKDATING).into(), (now + VALIDITY).into());
+        (params.serial_number, params.is_ca) = (Some(serial.to_vec().into()), IsCa::ExplicitNoCa);
+        params.use_authority_key_identifier_extension = true;
+        Ok(params)
+    }
 }
 
 pub fn holders(plan: &Plan) -> Vec<Holder<'_>> {
     let sites = &plan.sites;
     let service = plan.target.service().filter(|it| Some(it) != sites.load_balancer.as_ref());
-    let nodes = plan.nodes.iter().map(|it| {
-        let common_name = if it.host.len() <= COMMON_NAME_BYTES_MAX { &it.host } else { &it.name };
-        Holder {
-            name: &it.name,
-            identity: identity(&sites.country, &sites.authority, &it.name, roles::NODE),
-            subject: [&sites.country, &sites.authority, common_name].map(String::clone),
+    let nodes = plan.nodes.iter().map(|it| Holder {
+        name: &it.name,
+        identity: identity(&sites.country, &sites.authority, &it.name, roles::NODE),
+        wanted: Wanted {
+            certificate: "tls/node.pem".into(),
+            key: "tls/node.key".into(),
+            country: sites.country.clone(),
+            organisation: sites.authority.clone(),
+            common_name: if it.host.len() <= COMMON_NAME_BYTES_MAX { &it.host } else { &it.name }.clone(),
             hosts: [&it.host].into_iter().chain(&sites.load_balancer).chain(&service).cloned().collect(),
-        }
+        },
+        ca: plan.directory.join(&sites.ca),
     });
     let callers = sites.callers.iter().filter(|it| it.subject.is_none()).map(|it| Holder {
         name: &it.name,
         identity: identity(&it.country, &it.authority, &it.name, &it.role),
-        subject: [it.country.clone(), it.authority.clone(), plan.common_name(it)],
-        hosts: Vec::new(),
+        wanted: Wanted::of_caller(&it.country, &it.authority, plan.common_name(it)),
+        ca: plan.directory.join(it.ca.as_ref().unwrap_or(&sites.ca)),
     });
     nodes.chain(callers).collect()
 }
 
-/// Writes the request of each holder without a certificate, and returns their names.
-pub fn write<'a>(plan: &'a Plan, out: &Path, issued: &IssuedCertificates) -> Result<Vec<&'a str>> {
+/// A CA whose key the operator has given.
+pub struct Signer {
+    certificate: CertificateDer<'static>,
+    issuer: Issuer<'static, KeyPair>,
+}
+
+impl Signer {
+    /// Finds the CA of the key in `path` among those of the holders.
+    pub fn read(plan: &Plan, path: &Path) -> Result<Self> {
+        require(
+            !plan.sites.own_keys,
+            "--sign-with needs the requests, which own_keys leaves on the holders' machines",
+        )?;
+        fs::metadata(path).map_err(|error| format!("{}: {error}", path.display()))?;
+        let key = key_at(path)?;
+        let has_key = |ca: &CertificateDer<'_>| {
+            parse_certificate(ca).is_ok_and(|it| it.public_key().raw == key.subject_public_key_info())
+        };
+        let found = holders(plan).iter().flat_map(|it| cas_in(&it.ca)).find(has_key);
+        let certificate = found.ok_or(format!("{} is not the key of a CA that must sign a request", path.display()))?;
+        Ok(Self { issuer: Issuer::from_ca_cert_der(&certificate, key)?, certificate })
+    }
+}
+
+fn cas_in(path: &Path) -> Vec<CertificateDer<'static>> {
+    read(path).ok().and_then(|it| read_certificates(&it).ok()).unwrap_or_default()
+}
+
+/// Writes the request of each holder without a certificate. Returns the names of those that none of `signers` signs.
+pub fn write<'a>(plan: &'a Plan, out: &Path, issued: &IssuedCertificates, signers: &[Signer]) -> Result<Vec<&'a str>> {
     private_directory(&out.join("signed"))?;
     let mut unsigned = Vec::new();
-    for Holder { name, identity, subject, hosts } in holders(plan) {
-        let Credentials { key, certificate } = Credentials::of(out, name);
+    for holder in holders(plan) {
+        let (name, Credentials { key, certificate }) = (holder.name, Credentials::of(out, holder.name));
         check_replaceable(&out.join(format!("callers/{name}/client.key")), &key, issued)?;
         if certificate.exists() {
             continue;
         }
-        if !key.exists() {
-            super::write(&key, KeyPair::generate()?.serialize_pem())?;
+        let pair = key_at(&key)?;
+        issued.check_key(name, &holder.identity, &pair.subject_public_key_info())?;
+        let request = holder.wanted.params()?.serialize_request(&pair)?.pem()?;
+        super::write(&out.join(format!("requests/{name}.csr")), request)?;
+        match signers.iter().find(|it| cas_in(&holder.ca).contains(&it.certificate)) {
+            Some(signer) => super::write(&certificate, holder.to_sign()?.signed_by(&pair, &signer.issuer)?.pem())?,
+            None => unsigned.push(name),
         }
-        let pair = KeyPair::from_pem(&String::from_utf8_lossy(&read(&key)?));
-        let pair = pair.map_err(|error| format!("{}: {error}; it must be PKCS#8 in PEM form", key.display()))?;
-        issued.check_key(name, &identity, &pair.subject_public_key_info())?;
-        super::write(&out.join(format!("requests/{name}.csr")), request(subject, hosts, &pair)?)?;
-        unsigned.push(name);
     }
     Ok(unsigned)
 }
@@ -97,18 +161,4 @@ fn check_replaceable(old_key: &Path, new_key: &Path, issued: &IssuedCertificates
     }
     let is_generated = read_chain(&old_key.with_extension("pem"), old_key).is_ok_and(|it| issued.contains(&it));
     require(is_generated, format!("a generated key would replace {}; move it away", old_key.display()))
-}
-
-/// `subject` is C, O and CN.
-fn request(subject: [String; 3], hosts: Vec<String>, key: &KeyPair) -> Result<String> {
-    let ([country, authority, name], is_server) = (subject, !hosts.is_empty());
-    let mut params = CertificateParams::new(hosts)?;
-    params.distinguished_name = DistinguishedName::new();
-    params.distinguished_name.push(DnType::CountryName, rcgen::DnValue::PrintableString(country.try_into()?));
-    params.distinguished_name.push(DnType::OrganizationName, authority);
-    params.distinguished_name.push(DnType::CommonName, name);
-    params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
-    params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
-    params.extended_key_usages.extend(is_server.then_some(ExtendedKeyUsagePurpose::ServerAuth));
-    Ok(params.serialize_request(key)?.pem()?)
 }

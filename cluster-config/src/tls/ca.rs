@@ -1,6 +1,7 @@
 //! Loads one CA: its certificates, CRLs and deny list. Also detects a CA file that trusts more than intended.
 
 use rustls_pki_types::CertificateDer;
+use x509_parser::{certificate::X509Certificate, extensions::GeneralName, public_key::PublicKey};
 
 use super::{
     TlsError,
@@ -38,6 +39,8 @@ pub(super) struct Ca {
     pub certificates: Vec<CertificateDer<'static>>,
     pub status: CaStatus,
     pub revocations: Revocations,
+    /// One sentence for each certificate in its file under which no holder can be admitted.
+    pub unsupported: Vec<String>,
     rules: Vec<IdentityRule>,
     keys: Vec<Vec<u8>>,
 }
@@ -58,6 +61,7 @@ impl Ca {
         }
         let parsed = certificates.iter().filter_map(|der| parse_certificate(der).ok());
         let keys = parsed.clone().map(|it| it.public_key().raw.to_vec()).collect();
+        let unsupported = parsed.clone().filter_map(|it| Some(file.fault(unsupported(&it)?).to_string())).collect();
         let uses_crls = crl.is_some() || !appended.is_empty();
         let status = CaStatus {
             name: name.to_owned(),
@@ -66,7 +70,7 @@ impl Ca {
             without_crl: if uses_crls { revocations.without_crl(&certificates) } else { Vec::new() },
             sibling_warning: chain_warning(file, &certificates),
         };
-        Ok(Self { certificates, status, revocations, rules: rules.to_vec(), keys })
+        Ok(Self { certificates, status, revocations, unsupported, rules: rules.to_vec(), keys })
     }
 
     pub fn has_key_of(&self, ca: &CertificateDer<'_>) -> bool {
@@ -102,6 +106,24 @@ impl Ca {
             self.status.sibling_warning = Some(file.fault(reason).to_string());
         }
     }
+}
+
+/// The limit of the verifier that this CA exceeds. It completes a sentence about the file.
+fn unsupported(ca: &X509Certificate<'_>) -> Option<String> {
+    let constraints = ca.name_constraints().ok().flatten().map(|it| it.value);
+    let subtrees = constraints.into_iter().flat_map(|it| [&it.permitted_subtrees, &it.excluded_subtrees]).flatten();
+    let limit = match ca.public_key().parsed() {
+        _ if subtrees.flatten().any(|it| matches!(it.base, GeneralName::DirectoryName(_))) => {
+            "a name constraint on directory names"
+        }
+        Ok(PublicKey::RSA(key)) if !(2040..=8192).contains(&key.key_size()) => "an RSA key of this length",
+        Ok(PublicKey::EC(key)) if ![256, 384].contains(&key.key_size()) => "another curve than P-256 or P-384",
+        _ => return None,
+    };
+    Some(format!(
+        "holds the CA '{}' with {limit}, which is not supported, so all its holders are refused; use another issuing CA",
+        ca.subject()
+    ))
 }
 
 /// Warns if one certificate of the file issued another. Two unrelated CAs (a rotation) and a CA that renewed its key

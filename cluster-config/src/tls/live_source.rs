@@ -10,15 +10,20 @@ use super::{
     node::connector_config,
     provider,
 };
-use crate::{identity::check_node, node::LiveSourceTls};
+use crate::{expiry::End, identity::check_node, node::LiveSourceTls};
 
-pub(super) fn connector(files: &mut Files, source: &LiveSourceTls) -> Result<ClientConfig, TlsError> {
+/// Also returns the ends of the certificate and of the CA.
+pub(super) fn connector(
+    files: &mut Files,
+    source: &LiveSourceTls,
+) -> Result<(ClientConfig, [Option<End>; 2]), TlsError> {
     let [certificate, key, ca] = source.files().map(|(field, path)| Named::given(path, field));
     let identity = files.certified_key(certificate, key)?;
     if check_node(&identity.cert, None).is_ok() {
         return Err(certificate.fault("is a node certificate; use a client certificate that the source admits"));
     }
     let (certificates, crls) = files.ca(ca)?;
+    let ends = [End::of(&identity.cert), End::of(&certificates)];
     let mut roots = RootCertStore::empty();
     for root in certificates {
         roots.add(root).map_err(|error| ca.fault(format!("has an unusable certificate: {error}")))?;
@@ -28,5 +33,5 @@ pub(super) fn connector(files: &mut Files, source: &LiveSourceTls) -> Result<Cli
         .allow_unknown_revocation_status()
         .build()
         .map_err(|error| ca.fault(format!("is unusable: {error}")))?;
-    connector_config(Arc::new(identity), verifier)
+    Ok((connector_config(Arc::new(identity), verifier)?, ends))
 }

@@ -3,6 +3,7 @@
 //! * [`NodeTls`]: a node's two ports and its connector to other nodes
 //! * [`ClientTls`]: a client's connector
 //! * `live_source`: a node's connectors to live sources
+//! * `trusted`: all CAs of a node; `trust`: its client CAs
 //! * `verifier`: applies the checks of [`crate::identity`] during the handshake
 //! * `ca`: a CA with its CRLs, and the detection of chain files
 //! * `files`: reading certificates and keys
@@ -17,6 +18,7 @@ mod forms;
 mod live_source;
 mod node;
 mod trust;
+mod trusted;
 mod verifier;
 
 use std::{path::PathBuf, sync::Arc};
@@ -24,8 +26,10 @@ use std::{path::PathBuf, sync::Arc};
 pub use ca::CaStatus;
 pub use client::{ClientPem, ClientTls};
 pub use node::{NodeTls, NodeTlsSet};
-use rustls::{CertificateError, OtherError, crypto::CryptoProvider};
-use rustls_pki_types::ServerName;
+use rustls::{AlertDescription, CertificateError, OtherError, crypto::CryptoProvider};
+use rustls_pki_types::{CertificateDer, ServerName};
+#[cfg(feature = "cli")]
+pub(crate) use trusted::Trust;
 
 use crate::{
     address::host_and_port,
@@ -93,6 +97,35 @@ pub fn explain(error: &std::io::Error) -> String {
     }
 }
 
+/// True if a handshake failed because the caller rejected this node's certificate.
+#[doc(hidden)]
+pub fn is_distrust(error: &std::io::Error) -> bool {
+    use AlertDescription as Alert;
+    matches!(
+        error.get_ref().and_then(|inner| inner.downcast_ref()),
+        // Some TLS libraries send their alert before they have switched keys.
+        Some(
+            rustls::Error::DecryptError
+                | rustls::Error::AlertReceived(
+                    Alert::UnknownCA
+                        | Alert::BadCertificate
+                        | Alert::CertificateUnknown
+                        | Alert::CertificateExpired
+                        | Alert::CertificateRevoked
+                        | Alert::UnsupportedCertificate
+                        | Alert::DecryptError
+                )
+        )
+    )
+}
+
+pub(crate) fn to_pem(certificates: &[CertificateDer<'_>]) -> String {
+    String::from_iter(certificates.iter().map(|certificate| {
+        let lines = String::from_iter(certificate.chunks(48).map(|it| data_encoding::BASE64.encode(it) + "\n"));
+        format!("-----BEGIN CERTIFICATE-----\n{lines}-----END CERTIFICATE-----\n")
+    }))
+}
+
 /// What is wrong with the deny list of a section `[tls]`.
 pub(crate) fn deny_faults(deny_serials: &[String]) -> impl Iterator<Item = Fault> {
     let wrong = deny_serials.iter().enumerate().filter(|(_, serial)| normal_serial(serial).is_none());
@@ -122,13 +155,13 @@ fn the_preferred_key_exchange_is_x25519() {
 pub(crate) fn read_chain(
     certificate: &std::path::Path,
     key: &std::path::Path,
-) -> Result<Vec<rustls_pki_types::CertificateDer<'static>>, TlsError> {
+) -> Result<Vec<CertificateDer<'static>>, TlsError> {
     use files::{Files, Named};
     Ok(Files::default().certified_key(Named::given(certificate, "certificate"), Named::given(key, "key"))?.cert)
 }
 
 /// The certificates in a file's content, in any form that a node reads.
 #[cfg(feature = "cli")]
-pub(crate) fn read_certificates(content: &[u8]) -> Result<Vec<rustls_pki_types::CertificateDer<'static>>, TlsError> {
+pub(crate) fn read_certificates(content: &[u8]) -> Result<Vec<CertificateDer<'static>>, TlsError> {
     files::Files::default().certificates(files::Named::in_memory(content, "ca"))
 }

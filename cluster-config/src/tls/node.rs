@@ -16,14 +16,15 @@ use rustls_pki_types::UnixTime;
 
 use super::{
     ALPN_HTTP1, ALPN_HTTP2, Reload, TlsError,
-    ca::{Ca, CaSource, CaStatus},
+    ca::CaStatus,
     files::{Files, Named},
     live_source, provider, server_name,
-    trust::ClientCas,
+    trusted::{Lists, Trust},
     verifier::{ClientVerifier, NodeVerifier},
 };
 use crate::{
-    identity::{self, Anchors, CrlVersions, DenyList, RecentCallers},
+    expiry::{End, Expiry, Kind},
+    identity::{self, AddedCallers, Anchors, CrlVersions, DenyList, History, RecentCallers},
     node::{LiveSourceTls, NodeConfig, TlsSection},
 };
 
@@ -58,7 +59,9 @@ pub struct NodeTlsSet {
     key: Arc<CertifiedKey>,
     verifier: Arc<NodeVerifier>,
     files: Files,
-    client_cas: ClientCas,
+    trust: Trust,
+    /// By source name: the ends of its certificate and of its CA.
+    source_ends: BTreeMap<String, [Option<End>; 2]>,
     faults: Vec<String>,
     source_entries: Vec<LiveSourceTls>,
 }
@@ -69,18 +72,18 @@ pub struct NodeTls {
     own: Own,
     section: Mutex<TlsSection>,
     current: RwLock<Arc<NodeTlsSet>>,
-    /// The CRL versions against which the current set was checked.
-    checked_crls: Mutex<CrlVersions>,
+    /// The history against which the current set was checked.
+    history: Mutex<History>,
 }
 
 /// What this node's certificate has to say, from its start to its end.
 #[derive(Debug)]
 struct Own {
     node_id: u64,
+    name: String,
     /// host:port at which clients reach it, and other nodes.
     addresses: [String; 2],
-    deny_list: DenyList,
-    callers: Arc<RecentCallers>,
+    lists: Lists,
 }
 
 impl NodeTls {
@@ -90,12 +93,12 @@ impl NodeTls {
         let own = Own {
             node_id: config.node.id,
             addresses: [config.client_address(), config.raft_address()],
-            deny_list: DenyList::default(),
-            callers: Arc::default(),
+            name: config.node.name.clone(),
+            lists: Lists::default(),
         };
-        let set = NodeTlsSet::read(&config.tls, &own, &CrlVersions::new(), None)?;
+        let set = NodeTlsSet::read(&config.tls, &own, &History::default(), None)?;
         Ok(Self {
-            checked_crls: Mutex::default(),
+            history: Mutex::default(),
             own,
             section: Mutex::new(config.tls.clone()),
             current: RwLock::new(Arc::new(set)),
@@ -104,32 +107,47 @@ impl NodeTls {
 
     /// The cluster's own revocations. They outlast reloads.
     pub fn deny_list(&self) -> &DenyList {
-        &self.own.deny_list
+        &self.own.lists.denied
+    }
+
+    /// The callers that operators have added to the cluster. They outlast reloads.
+    #[doc(hidden)]
+    pub fn added_callers(&self) -> &AddedCallers {
+        &self.own.lists.added
+    }
+
+    /// Everything in this node's files that expires, and the certificates of its recent callers.
+    #[doc(hidden)]
+    pub fn expiries(&self, now_s: i64) -> Vec<Expiry> {
+        let set = self.current();
+        let mut ends = vec![(Kind::Node, self.own.name.clone(), End::of(&set.key.cert))];
+        for (name, [own, ca]) in &set.source_ends {
+            ends.extend([(Kind::Source, name.clone(), *own), (Kind::Ca, format!("of the source {name}"), *ca)]);
+        }
+        let own = ends.into_iter().filter_map(|(kind, name, end)| Some(Expiry::new(kind, &name, end?, now_s)));
+        own.chain(Expiry::of_cas(&set.cas, now_s))
+            .chain(Expiry::of_callers(&self.callers().list(now_s), now_s))
+            .collect()
     }
 
     /// The certificates that were presented at the client port and the HTTP port.
     pub fn callers(&self) -> &RecentCallers {
-        &self.own.callers
+        &self.own.lists.recent
     }
 
-    /// Fails if a CRL in force is older than one of `earlier`; a partner with such a CRL is refused instead. Returns
-    /// the newest versions known.
+    /// Fails if a record of `earlier` is unreadable, or if a CRL in force is older than one of them; a partner with such
+    /// a CRL is refused instead. Returns the newest versions known.
     pub fn require_crls(&self, earlier: CrlVersions) -> Result<CrlVersions, TlsError> {
         let section = self.section.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut checked = self.checked_crls.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut crls = checked.clone();
-        identity::keep_later_crls(&mut crls, earlier);
-        if crls != *checked {
-            let set = NodeTlsSet::read(&section, &self.own, &crls, None)?;
+        let mut checked = self.history.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut history = checked.clone();
+        history.extend(History::decode(&earlier).map_err(TlsError::Unfit)?.records().cloned());
+        if history != *checked {
+            let set = NodeTlsSet::read(&section, &self.own, &history, None)?;
             *self.current.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(set);
         }
-        *checked = self.with_current_crls(crls);
-        Ok(checked.clone())
-    }
-
-    fn with_current_crls(&self, mut crls: CrlVersions) -> CrlVersions {
-        identity::keep_later_crls(&mut crls, self.current().client_cas.records.clone());
-        crls
+        *checked = self.current().trust.advance(history);
+        Ok(checked.encode())
     }
 
     /// What a new connection uses.
@@ -153,13 +171,13 @@ impl NodeTls {
     pub fn reload_with(&self, section: &TlsSection) -> Result<Reload, TlsError> {
         // Held to the end: two reloads at a time must not leave the older one's files in use.
         let mut known = self.section.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut checked = self.checked_crls.lock().unwrap_or_else(PoisonError::into_inner);
-        let crls = self.with_current_crls(checked.clone());
-        let set = NodeTlsSet::read(section, &self.own, &crls, Some(&self.current()))?;
+        let mut checked = self.history.lock().unwrap_or_else(PoisonError::into_inner);
+        let history = self.current().trust.advance(checked.clone());
+        let set = NodeTlsSet::read(section, &self.own, &history, Some(&self.current()))?;
         if set.files == self.current().files && *section == *known {
             return Ok(Reload::Unchanged);
         }
-        *checked = crls;
+        *checked = history;
         *self.current.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(set);
         *known = section.clone();
         Ok(Reload::Changed)
@@ -174,7 +192,7 @@ impl NodeTlsSet {
 
     /// A text that is equal on nodes that admit the same callers with the same identities.
     pub fn trust_summary(&self) -> String {
-        Vec::from_iter(self.client_anchors.summary().into_iter().chain(self.lost_crls().to_vec())).join("\n")
+        Vec::from_iter(self.client_anchors.summary().into_iter().chain(self.trust.lost_crls().to_vec())).join("\n")
     }
 
     /// This node's own certificate.
@@ -187,72 +205,53 @@ impl NodeTlsSet {
         &self.faults
     }
 
-    /// One sentence for each revoked CA that is still in a CA file, each CRL that is in force but in no file, and each
-    /// CA of a partner that has another entry's rights.
+    /// One sentence for each revoked CA that is still in a CA file, each CRL that is in force but in no file, each CA of
+    /// a partner that has another entry's rights, and each CA that is not supported.
     pub fn warnings(&self) -> Vec<String> {
-        [&self.client_cas.revoked_cas[..], self.lost_crls(), self.exposures()].concat()
+        self.trust.warnings()
     }
 
-    pub(crate) fn lost_crls(&self) -> &[String] {
-        &self.client_cas.lost_crls
+    /// One sentence for each CA whose delta CRLs are not applied.
+    #[doc(hidden)]
+    pub fn delta_warnings(&self) -> Vec<String> {
+        self.trust.delta_warnings()
     }
 
-    pub(crate) fn exposures(&self) -> &[String] {
-        &self.client_cas.exposures
-    }
-
-    fn read(section: &TlsSection, own: &Own, crls: &CrlVersions, before: Option<&Self>) -> Result<Self, TlsError> {
+    fn read(section: &TlsSection, own: &Own, history: &History, before: Option<&Self>) -> Result<Self, TlsError> {
         let mut files = Files::default();
         let key = files.certified_key(
             Named::required(&section.certificate, "certificate")?,
             Named::required(&section.key, "key")?,
         )?;
         let key = Arc::new(key);
-        let file = Named::required(&section.cluster_ca, "cluster_ca")?;
-        let source = CaSource {
-            name: CLUSTER_ANCHOR,
-            file,
-            crl: section.cluster_crl.as_deref().map(|path| Named::given(path, "cluster_crl")),
-            deny_serials: section.cluster_deny_serials.as_deref().unwrap_or_default(),
-            rules: section.cluster_identities.as_deref().unwrap_or_default(),
-        };
-        let mut cluster = Ca::read(&mut files, &source)?;
-        cluster.check_issues_directly(file, &key.cert[0]);
+        let trust =
+            Trust::read(&mut files, section, key.cert.first(), &own.lists, history, before.map(|it| &it.trust))?;
         let mut other_token_keys = files.secrets(Named::required(&section.token_key, "token_key")?)?;
         let token_key = other_token_keys.remove(0);
 
-        let client_cas = ClientCas::read(&mut files, section, &cluster, crls, before.map(|it| &it.client_cas))?;
-        let cas = [&cluster]
-            .into_iter()
-            .chain(client_cas.loaded.iter().map(|it| &it.1))
-            .map(|it| it.status.clone())
-            .collect();
-        let (clients, nodes) = client_cas.anchors(section, cluster.clone())?;
-        let (mut faults, mut live_sources) = (client_cas.faults.clone(), BTreeMap::new());
+        let (mut faults, mut live_sources, mut source_ends) =
+            (trust.faults().to_vec(), BTreeMap::new(), BTreeMap::new());
         let source_entries = section.live_sources.clone().unwrap_or_default();
         for entry in &source_entries {
             let name = entry.name.to_ascii_lowercase();
             match live_source::connector(&mut files, entry) {
-                Ok(connector) => live_sources.extend([(name, Arc::new(connector))]),
+                Ok((connector, ends)) => {
+                    source_ends.insert(name.clone(), ends);
+                    live_sources.insert(name, Arc::new(connector));
+                }
                 Err(error) => {
                     let kept =
                         before.filter(|it| it.source_entries.contains(entry)).and_then(|it| it.live_sources.get(&name));
                     let effect = if kept.is_some() { "keeps its earlier files" } else { "is unreachable" };
                     faults.push(format!("the live source '{name}' {effect}: {error}"));
+                    source_ends.extend(kept.and(before).map(|it| (name.clone(), it.source_ends[&name])));
                     live_sources.extend(kept.map(|it| (name, it.clone())));
                 }
             }
         }
-        let port = |anchors| {
-            Anchors::new(anchors, section.deny_serials.iter().map(String::as_str))
-                .map(|anchors| anchors.with_deny_list(own.deny_list.clone()))
-                .map_err(TlsError::Unfit)
-        };
-        let mut client_anchors = port(clients)?;
-        client_anchors.callers = Some(own.callers.clone());
-        let (client_anchors, raft_anchors) = (Arc::new(client_anchors), Arc::new(port(vec![nodes])?));
+        let (client_anchors, raft_anchors) = (trust.client_anchors.clone(), trust.raft_anchors.clone());
         let verifier =
-            Arc::new(NodeVerifier::new(&cluster.certificates, raft_anchors.clone()).map_err(TlsError::Unfit)?);
+            Arc::new(NodeVerifier::new(&trust.cluster.certificates, raft_anchors.clone()).map_err(TlsError::Unfit)?);
         check_own(&key, &raft_anchors, &verifier, own)?;
         let expires_s = identity::expires_s(&key.cert).map_err(|error| TlsError::Unfit(error.to_string()))?;
 
@@ -267,14 +266,15 @@ impl NodeTlsSet {
             connector: Arc::new(connector_config(key.clone(), verifier.clone())?),
             live_sources,
             source_entries,
-            client_cas,
+            cas: trust.cas(),
+            trust,
+            source_ends,
             faults,
             client_anchors,
             raft_anchors,
             token_key,
             other_token_keys,
             expires_s,
-            cas,
             key,
             verifier,
             files,

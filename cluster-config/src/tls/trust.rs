@@ -13,7 +13,7 @@ use super::{
     files::{Files, Named},
 };
 use crate::{
-    identity::{Anchor, Binding, Combined, CrlVersions, History, Record, combine, normal_serial, roles},
+    identity::{Anchor, Binding, Combined, History, Record, combine, normal_serial, roles},
     node::{ClientCa, TlsSection},
 };
 
@@ -61,7 +61,7 @@ impl ClientCas {
         files: &mut Files,
         section: &TlsSection,
         cluster: &Ca,
-        crls: &CrlVersions,
+        history: &History,
         before: Option<&Self>,
     ) -> Result<Self, TlsError> {
         let mut results = Vec::new();
@@ -81,12 +81,12 @@ impl ClientCas {
         // Entries share CRLs, so a partner that falls back to its earlier files, or to none, can change another's.
         loop {
             let mut this = Self::select(&results, cluster, &before);
-            this.combine(section, cluster, crls);
-            let set_back = [this.partners_set_back(), this.partners_widened(History(crls))].concat();
+            this.combine(section, cluster, history);
+            let set_back = [this.partners_set_back(), this.partners_widened(history)].concat();
             if set_back.is_empty() {
-                this.track_partners(files, section, cluster, History(crls));
+                this.track_partners(files, section, cluster, history);
                 this.records.extend(this.owner_records());
-                this.exposures = this.find_exposures(cluster, History(crls));
+                this.exposures = this.find_exposures(cluster, history);
                 return this.report(cluster);
             }
             let reason_of = |entry: &ClientCa| set_back.iter().find(|it| it.0 == entry).map(|it| it.1.clone());
@@ -138,12 +138,12 @@ impl ClientCas {
         self.dropped.iter().flat_map(|it| &it.0.countries).any(|it| countries.contains(it))
     }
 
-    fn combine(&mut self, section: &TlsSection, cluster: &Ca, known: &CrlVersions) {
+    fn combine(&mut self, section: &TlsSection, cluster: &Ca, history: &History) {
         let national = ["national".to_owned()];
         let clients =
             self.loaded.iter().map(|(it, ca)| ca.entry(if it.is_national() { &national } else { &it.countries }));
         let denied = Vec::from_iter(section.deny_serials.iter().filter_map(|it| normal_serial(it)));
-        self.combined = combine(&Vec::from_iter(clients.chain([cluster.entry(&national)])), History(known), &denied);
+        self.combined = combine(&Vec::from_iter(clients.chain([cluster.entry(&national)])), history, &denied);
     }
 
     /// The partners with an earlier or missing CRL, each with the reason.

@@ -308,6 +308,20 @@ fn a_stored_history_opens_whole() {
 }
 
 #[test]
+fn an_unreadable_record_of_the_history_fails_the_start_and_readable_ones_are_kept_unchanged() {
+    let stored: CrlVersions = serde_json::from_str(include_str!("../crl-history/crl-versions.json")).unwrap();
+    let pki = Pki::new();
+    let start = |history| pki.open(&[]).require_crls(history).map_err(|error| error.to_string());
+    let kept = start(stored.clone()).unwrap();
+    assert!(stored.iter().all(|(key, value)| kept.get(key) == Some(value)));
+    for (key, value) in stored.keys().map(|key| (key.as_str(), "?")).chain([("unknown kind", "")]) {
+        let mut damaged = stored.clone();
+        damaged.insert(key.into(), value.into());
+        assert!(start(damaged).unwrap_err().contains("unreadable record"), "{key}");
+    }
+}
+
+#[test]
 fn a_crl_of_another_scope_releases_nobody_and_hides_no_loss() {
     use rcgen::RevocationReason::{CertificateHold, KeyCompromise};
     let pki = Pki::new();

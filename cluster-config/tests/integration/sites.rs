@@ -11,7 +11,7 @@ use alert_cluster_config::{
     Config, NodeConfig,
     dev_ca::{DevCa, Holder},
     identity::{Issued, peer_identity},
-    sites,
+    signing_request, sites,
     tls::NodeTls,
 };
 use rcgen::{CertificateSigningRequestParams, Issuer, KeyPair};
@@ -67,7 +67,8 @@ impl Workspace {
 
     /// Uses the sample with all its nodes and callers, and with one replacement.
     fn generate(&self, from: &str, to: &str) -> Result<String, String> {
-        let text = sites::SAMPLE.replace("recipients = []", "recipients = ['age1a']").replace("# {", "{");
+        let text = sites::SAMPLE.replace("_recipients = []", "_recipients = ['age1b']").replace("# {", "{");
+        let text = text.replace("recipients = []", "recipients = ['age1a']");
         fs::write(self.path("sites.toml"), text.replacen(from, to, 1)).unwrap();
         sites::generate(&self.path("sites.toml"), &self.path("out")).map_err(|error| error.to_string())
     }
@@ -422,4 +423,48 @@ fn partners_are_ordered_by_ancestry_whatever_their_files_are_called() {
     let config = NodeConfig::load(&workspace.path("out/nodes/node1/node.toml")).unwrap();
     let countries = config.tls.client_cas.iter().map(|it| it.countries.concat());
     assert_eq!(Vec::from_iter(countries.filter(|it| it != "FR")), ["LU", "BE", "NL", "GB"]);
+}
+
+#[test]
+fn with_the_key_of_the_ca_one_run_writes_everything() {
+    let workspace = Workspace::new();
+    workspace.generate("# proxy", "proxy").unwrap();
+    let sign_with =
+        |key| sites::generate_and_sign(&workspace.path("sites.toml"), &workspace.path("out"), &[workspace.path(key)]);
+    assert!(sign_with("fr.key").unwrap_err().to_string().contains("not the key of a CA that must sign"));
+    assert!(!sign_with("issuing-ca.key").unwrap().contains("Warning"));
+    assert_eq!(workspace.role_of(&workspace.read("out/callers/bureau/client.pem")).unwrap(), "bureau");
+    assert!(workspace.read("out/nodes/node1/sites.conf").contains("Environment=HTTPS_PROXY=http://proxy.example:3128"));
+    assert!(workspace.read("out/nodes/node1/node.options").contains("--caller-roles=search,search-open,partner\n"));
+    assert!(workspace.generate("'age1b'", "'age1a'").unwrap().contains("a key that also opens the backups"));
+}
+
+#[test]
+fn holders_make_their_own_keys_and_renew_with_the_same_command() {
+    let workspace = Workspace::new();
+    workspace.generate("# own_keys", "own_keys").unwrap();
+    let keys = std::process::Command::new("grep").args(["-rl", "PRIVATE KEY"]).arg(workspace.path("out")).output();
+    assert_eq!(keys.unwrap().stdout, b"");
+    let sign = |directory: &str, stem: &str, wants_new_key| {
+        signing_request::write(&workspace.path(directory), wants_new_key).unwrap();
+        let request = CertificateSigningRequestParams::from_pem(&workspace.read(&format!("{directory}/{stem}.csr")));
+        let pem = request.unwrap().signed_by(&workspace.issuer("issuing-ca")).unwrap().pem();
+        fs::write(workspace.path(&format!("{directory}/{stem}.pem")), &pem).unwrap();
+        pem
+    };
+    sign("out/nodes/node1", "tls/node", false);
+    let (bureau, key) = ("out/callers/bureau", || workspace.read("out/callers/bureau/client.key"));
+    assert_eq!(workspace.role_of(&sign(bureau, "client", false)).unwrap(), "bureau");
+    let first_key = key();
+    for wants_new_key in [false, true] {
+        assert_eq!(workspace.role_of(&sign(bureau, "client", wants_new_key)).unwrap(), "bureau");
+        assert_eq!((key(), workspace.path(bureau).join("client.key.new").exists()), (first_key.clone(), wants_new_key));
+    }
+
+    assert!(workspace.generate("# own_keys", "own_keys").unwrap_err().contains("node.key would be deleted"));
+    fs::remove_dir_all(workspace.path("out/nodes")).unwrap();
+    let text = workspace.read("sites.toml").replace("role = \"bureau\"", "role = 'search'");
+    fs::write(workspace.path("sites.toml"), text).unwrap();
+    let error = sites::generate(&workspace.path("sites.toml"), &workspace.path("out")).unwrap_err().to_string();
+    assert!(error.contains("every certificate of that name would become GB/nca/bureau (search)"), "{error}");
 }

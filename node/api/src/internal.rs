@@ -15,7 +15,12 @@ pub use crate::{
         officer::{OfficerPolicy, Verified},
         operations,
     },
-    services::{alerts::Filter, feed::revision_of_cursor, statistics::Counter},
+    services::{
+        alerts::Filter,
+        callers::{AccessBackend, Circumstances},
+        feed::revision_of_cursor,
+        statistics::Counter,
+    },
 };
 
 pub mod http {

@@ -7,10 +7,10 @@ use alert_core::pb::{
     self, access_service_server::AccessService, agreement_service_server::AgreementService,
     alert_service_server::AlertService, approval_service_server::ApprovalService,
     audit_lookup_service_server::AuditLookupService, audit_query_service_server::AuditQueryService,
-    audit_service_server::AuditService, change_service_server::ChangeService, cluster_service_server::ClusterService,
-    decision_service_server::DecisionService, exchange_service_server::ExchangeService,
-    feed_service_server::FeedService, follow_service_server::FollowService, hit_service_server::HitService,
-    inbox_service_server::InboxService, maintenance_service_server::MaintenanceService,
+    audit_service_server::AuditService, caller_service_server::CallerService, change_service_server::ChangeService,
+    cluster_service_server::ClusterService, decision_service_server::DecisionService,
+    exchange_service_server::ExchangeService, feed_service_server::FeedService, follow_service_server::FollowService,
+    hit_service_server::HitService, inbox_service_server::InboxService, maintenance_service_server::MaintenanceService,
     quota_service_server::QuotaService, recovery_service_server::RecoveryService,
     restriction_service_server::RestrictionService, revert_service_server::RevertService,
     rule_service_server::RuleService, search_service_server::SearchService, sharing_service_server::SharingService,
@@ -64,6 +64,9 @@ const UNARY: &[Row] = handlers! { single:
     AuditLookupService { recognise subject_hits }
     AuditQueryService { find }
     AuditService { who_saw what_did_ask verify anchors retire }
+    CallerService {
+        who_am_i list preview put get_officer_policy preview_officer_policy put_officer_policy list_expiries
+    }
     ChangeService { preview_alerts preview_policy list_runs undo preview_undo get_limit put_limit }
     ClusterService { init status join add_learner promote remove transfer_leader trigger_snapshot set_time }
     DecisionService { list_reviews close_review }

@@ -17,6 +17,9 @@ pub enum Error {
     /// An object is missing or has the wrong content.
     #[error("{0}")]
     Corrupt(String),
+    /// An object is in cold storage.
+    #[error("{0}")]
+    Cold(String),
     /// A local file cannot be read or written.
     #[error("{0}")]
     Io(String),

@@ -1,4 +1,5 @@
-//! Encrypted backups and audit archives in a directory or an S3 bucket. `alertd` and `alertctl` share this crate.
+//! Encrypted backups and audit archives in a directory, an S3 bucket or an Azure container. `alertd` and `alertctl`
+//! share this crate.
 //!
 //! docs/backup.md lists the objects.
 //!
@@ -6,7 +7,11 @@
 //! share unchanged files, and an interrupted backup resumes. Writing, retention and checksums need no secret key.
 
 mod audit;
+mod azure;
+#[cfg(test)]
+mod bucket_tests;
 mod error;
+mod http;
 mod index;
 mod keys;
 pub mod limits;
@@ -18,6 +23,7 @@ mod register;
 mod repair;
 mod retention;
 mod s3;
+mod safety;
 mod signature;
 mod store;
 #[cfg(test)]
@@ -36,6 +42,7 @@ pub use read::Catalogue;
 pub use register::Register;
 pub use retention::Pruned;
 pub use s3::S3Options;
+pub use safety::Safety;
 pub use signature::{Signed, SigningKey};
 pub use store::Store;
 pub use write::{Source, Written};

@@ -8,6 +8,8 @@ pub const PIECE_BYTES: u64 = 2 * 1024 * 1024;
 pub const OBJECT_BYTES_MAX: u64 = 64 * 1024 * 1024;
 /// Pieces that are transferred concurrently.
 pub const TRANSFERS_MAX: usize = 4;
+/// Objects whose first byte is read concurrently.
+pub const PROBES_MAX: usize = 16;
 /// One day, in milliseconds.
 pub const DAY_MS: u64 = 24 * 3600 * 1000;
 /// A backup that is still pending after this many milliseconds counts as abandoned.

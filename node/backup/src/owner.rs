@@ -58,14 +58,18 @@ impl Store {
         }
     }
 
-    /// `None` for a new store, and for one that only release 0.2.0 has written to.
+    /// `None` for a new store, and for one that only release 0.2.0 has written to. Also if the record is in cold
+    /// storage: [`Store::claim`] then compares the backups, and writes it again.
     pub async fn owner(&self) -> Result<Option<Owner>, Error> {
-        self.get_json(OWNER).await
+        match self.get_json(OWNER).await {
+            Err(Error::Cold(_)) if !self.catalogue().await?.backups.is_empty() => Ok(None),
+            owner => owner,
+        }
     }
 
     /// True if any cluster has written backups here.
     pub async fn is_used(&self) -> Result<bool, Error> {
-        Ok(self.get(OWNER).await?.is_some() || !self.list(BACKUPS).await?.is_empty())
+        Ok(!self.list(BACKUPS).await?.is_empty() || self.get(OWNER).await?.is_some())
     }
 
     /// Checks that the store belongs to `cluster`. A store without a marker is adopted, unless it has a backup beyond

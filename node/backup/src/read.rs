@@ -19,7 +19,7 @@ use crate::{
 pub struct Catalogue {
     /// Oldest state first.
     pub backups: Vec<Index>,
-    /// One message for each index that cannot be parsed.
+    /// One message for each index that cannot be read or parsed.
     pub unreadable: Vec<String>,
 }
 
@@ -55,7 +55,15 @@ impl Store {
                 continue;
             }
             // Another writer may have deleted it since the listing.
-            let Some(bytes) = self.get(&name).await? else { continue };
+            let bytes = match self.get(&name).await {
+                Ok(Some(bytes)) => bytes,
+                Ok(None) => continue,
+                Err(Error::Cold(reason)) => {
+                    catalogue.unreadable.push(reason);
+                    continue;
+                }
+                Err(error) => return Err(error),
+            };
             match Index::decode(&name, &bytes) {
                 Ok(index) if index_name(folder, &index.id) == name => catalogue.backups.push(index),
                 Ok(index) => catalogue.unreadable.push(format!("{name} holds the index of backup '{}'", index.id)),
@@ -72,7 +80,7 @@ impl Store {
         let (pieces, mut problems) = (self.pieces().await?, Vec::new());
         for file in &index.files {
             match self.read_file(index, file, &pieces, identities, &mut io::sink()).await {
-                Err(Error::Corrupt(problem)) => problems.push(problem),
+                Err(Error::Corrupt(problem) | Error::Cold(problem)) => problems.push(problem),
                 other => other?,
             }
         }
@@ -130,16 +138,17 @@ impl Store {
 
     /// Returns the first intact copy of a piece.
     async fn read_piece(&self, file: &IndexFile, piece: u32, pieces: &Pieces) -> Result<Vec<u8>, Error> {
-        let mut problem = format!("piece {piece} is missing");
+        let (mut problem, mut cold) = (format!("piece {piece} is missing"), None);
         for name in pieces.get(&(file.id.clone(), piece)).into_iter().flatten() {
             match self.get_intact(name).await {
                 Ok(Some(encrypted)) => return Ok(encrypted),
                 Ok(None) => {}
                 Err(Error::Corrupt(corrupt)) => problem = corrupt,
+                Err(error @ Error::Cold(_)) => cold = Some(error),
                 Err(error) => return Err(error),
             }
         }
-        Err(Error::Corrupt(format!("{}: {problem}", file.name)))
+        Err(cold.unwrap_or_else(|| Error::Corrupt(format!("{}: {problem}", file.name))))
     }
 }
 

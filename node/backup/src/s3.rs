@@ -1,4 +1,4 @@
-//! Builds the client of an S3-compatible store. Nothing is taken from the environment.
+//! Builds the client of an S3-compatible store. Only a proxy and a pod's identity come from the environment.
 
 use std::{
     fs,
@@ -6,11 +6,26 @@ use std::{
 };
 
 use object_store::{
-    BackoffConfig, Certificate, ClientOptions, RetryConfig,
-    aws::{AmazonS3, AmazonS3Builder, Checksum},
+    Certificate, ClientOptions,
+    aws::{AmazonS3, AmazonS3Builder, AmazonS3ConfigKey as Key, Checksum},
 };
 
-use crate::{Error, limits};
+use crate::{
+    Error,
+    http::{self, Variables},
+};
+
+/// The variables that give a pod or task its own role: for a service account (IRSA), EKS Pod Identity, and ECS.
+const POD_IDENTITIES: [&[(&str, Key)]; 3] = [
+    &[("AWS_ROLE_ARN", Key::RoleArn), ("AWS_WEB_IDENTITY_TOKEN_FILE", Key::WebIdentityTokenFile)],
+    &[
+        ("AWS_CONTAINER_CREDENTIALS_FULL_URI", Key::ContainerCredentialsFullUri),
+        ("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", Key::ContainerAuthorizationTokenFile),
+    ],
+    &[("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", Key::ContainerCredentialsRelativeUri)],
+];
+const OPTIONAL: [(&str, Key); 2] =
+    [("AWS_ROLE_SESSION_NAME", Key::RoleSessionName), ("AWS_ENDPOINT_URL_STS", Key::StsEndpoint)];
 
 /// How to reach a store whose location starts with `s3://`.
 #[derive(Debug, Clone, Default)]
@@ -21,7 +36,7 @@ pub struct S3Options {
     pub region: Option<String>,
     /// A file with `aws_access_key_id` and `aws_secret_access_key`.
     pub credentials_file: Option<PathBuf>,
-    /// Takes credentials from the cloud's instance metadata service instead.
+    /// Uses the pod's identity instead, or else the machine's.
     pub instance_credentials: bool,
     /// The CAs to trust (PEM). Default: those of the system.
     pub ca_file: Option<PathBuf>,
@@ -76,30 +91,33 @@ pub(crate) fn endpoint(options: &S3Options) -> Result<reqwest::Url, Error> {
     let text = options.endpoint.as_deref().ok_or_else(|| {
         Error::Invalid("an S3 store needs an endpoint: pass --s3-endpoint, or set backup.s3_endpoint".into())
     })?;
-    let is_valid = |url: &reqwest::Url| {
-        matches!(url.scheme(), "http" | "https") && url.username().is_empty() && url.password().is_none()
-    };
-    let url = text.parse().ok().filter(is_valid);
+    let url = http::endpoint(text);
     url.ok_or_else(|| Error::Invalid("the S3 endpoint must be an https:// or http:// URL without a user name".into()))
 }
 
+/// The settings of the pod's identity; none if the process has only the machine's. Half an identity is an error,
+/// because the machine's role would be used instead.
+fn pod_identity(variables: &Variables) -> Result<Vec<(Key, &str)>, Error> {
+    let is_set = |(name, _): &(&str, Key)| variables.get(name).is_some();
+    let Some(needed) = POD_IDENTITIES.into_iter().find(|it| it.iter().any(is_set)) else { return Ok(Vec::new()) };
+    if let Some((name, _)) = needed.iter().find(|it| !is_set(it)) {
+        return Err(Error::Invalid(format!("the pod's identity is incomplete: the variable {name} is not set")));
+    }
+    Ok(needed.iter().chain(&OPTIONAL).filter_map(|(name, key)| Some((*key, variables.get(name)?))).collect())
+}
+
 /// Validates the options and builds a client. It sends no request.
-pub(crate) fn client(bucket: &str, options: &S3Options) -> Result<AmazonS3, Error> {
+pub(crate) fn client(bucket: &str, options: &S3Options, variables: &Variables) -> Result<AmazonS3, Error> {
     let (endpoint, credentials) = (endpoint(options)?, Credentials::of(options)?);
-    // reqwest uses the process's default provider. An error means that it is already installed.
-    #[allow(deprecated, reason = "ring has no post-quantum key exchange; see docs/limits.md")]
-    let _ = rustls::crypto::ring::default_provider().install_default();
-    let is_http = endpoint.scheme() == "http";
-    let mut http = ClientOptions::new().with_allow_http(is_http).with_timeout(limits::S3_TIMEOUT);
-    http = http.with_no_system_certificates(is_http || options.ca_file.is_some());
+    let needs_no_ca = endpoint.scheme() == "http" && !options.instance_credentials;
+    let mut http =
+        http::options(&endpoint, variables).with_no_system_certificates(needs_no_ca || options.ca_file.is_some());
     if let Some(path) = &options.ca_file {
         let pem = fs::read(path).map_err(|error| invalid(path, error))?;
         let certificates = Certificate::from_pem_bundle(&pem).ok().filter(|found| !found.is_empty());
         let certificates = certificates.ok_or_else(|| invalid(path, "expected CA certificates in PEM format"))?;
         http = certificates.into_iter().fold(http, ClientOptions::with_root_certificate);
     }
-    let backoff = BackoffConfig { max_backoff: limits::S3_BACKOFF_MAX, ..Default::default() };
-    let retry = RetryConfig { max_retries: usize::MAX, retry_timeout: limits::S3_RETRY_TIME, backoff };
     let mut builder = AmazonS3Builder::new()
         .with_bucket_name(bucket)
         .with_endpoint(endpoint)
@@ -107,11 +125,15 @@ pub(crate) fn client(bucket: &str, options: &S3Options) -> Result<AmazonS3, Erro
         .with_client_options(http)
         // A bucket with Object Lock refuses an upload without a checksum.
         .with_checksum_algorithm(Checksum::SHA256)
-        .with_retry(retry);
-    if let Credentials::Keys { id, secret, token } = credentials {
-        builder = builder.with_access_key_id(id).with_secret_access_key(secret);
-        builder = token.into_iter().fold(builder, AmazonS3Builder::with_token);
-    }
+        .with_retry(http::retries());
+    builder = match credentials {
+        Credentials::Keys { id, secret, token } => token
+            .into_iter()
+            .fold(builder.with_access_key_id(id).with_secret_access_key(secret), AmazonS3Builder::with_token),
+        Credentials::Instance => {
+            pod_identity(variables)?.into_iter().fold(builder, |builder, (key, value)| builder.with_config(key, value))
+        }
+    };
     builder.build().map_err(|error| Error::Invalid(format!("failed to set up the S3 client: {error}")))
 }
 
@@ -128,6 +150,13 @@ mod tests {
         assert!(matches!(Credentials::of(&options), Ok(Credentials::Instance)));
         options.credentials_file = Some("keys".into());
         assert!(Credentials::of(&options).err().unwrap().to_string().contains("not both"));
+    }
+
+    #[test]
+    fn half_of_a_pods_identity_is_not_replaced_by_the_machines() {
+        let variables = Variables([("AWS_ROLE_ARN".into(), "arn".into())].into());
+        assert!(pod_identity(&variables).unwrap_err().to_string().contains("AWS_WEB_IDENTITY_TOKEN_FILE is not set"));
+        assert!(pod_identity(&Variables::default()).unwrap().is_empty());
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! A directory or an S3 bucket, and the names of the objects in it.
+//! A directory, an S3 bucket or an Azure container, and the names of the objects in it.
 
 use std::{
     collections::BTreeMap,
@@ -9,10 +9,12 @@ use std::{
 };
 
 use futures::{StreamExt, TryStreamExt, stream};
-use object_store::{ObjectStore, ObjectStoreExt, local::LocalFileSystem, path::Path as Key, prefix::PrefixStore};
+use object_store::{
+    ObjectStore, ObjectStoreExt, PutPayload, local::LocalFileSystem, path::Path as Key, prefix::PrefixStore,
+};
 use serde::{Serialize, de::DeserializeOwned};
 
-use crate::{Error, S3Options, index::is_plain, limits, s3};
+use crate::{Error, S3Options, azure, http::Variables, index::is_plain, limits, s3, safety::is_cold};
 
 pub(crate) const BACKUPS: &str = "backups";
 pub(crate) const PENDING: &str = "pending";
@@ -38,11 +40,15 @@ pub(crate) type Pieces = BTreeMap<(String, u32), Vec<String>>;
 enum Location<'a> {
     Directory(&'a Path),
     S3 { bucket: &'a str, prefix: Key },
+    Azure(azure::Location),
 }
 
 impl<'a> Location<'a> {
     fn parse(text: &'a str) -> Result<Self, Error> {
-        let invalid = || Error::Invalid(format!("'{text}' is neither a directory nor s3://BUCKET/PREFIX"));
+        let invalid = || Error::Invalid(format!("'{text}' is not a directory, an s3:// or an azure:// location"));
+        if text.starts_with(azure::SCHEME) {
+            return azure::Location::parse(text).map(Self::Azure);
+        }
         let Some(rest) = text.strip_prefix("s3://") else {
             let is_path = !text.is_empty() && !text.contains("://");
             return is_path.then(|| Self::Directory(Path::new(text))).ok_or_else(invalid);
@@ -57,7 +63,7 @@ impl Store {
     /// Validates a location and its endpoint. It reads no file.
     pub fn check_location(location: &str, options: &S3Options) -> Result<(), Error> {
         match Location::parse(location)? {
-            Location::Directory(_) => Ok(()),
+            Location::Directory(_) | Location::Azure(_) => Ok(()),
             Location::S3 { .. } => s3::endpoint(options).map(drop),
         }
     }
@@ -66,21 +72,38 @@ impl Store {
     pub fn check(location: &str, options: &S3Options) -> Result<(), Error> {
         match Location::parse(location)? {
             Location::Directory(_) => Ok(()),
-            Location::S3 { bucket, .. } => s3::client(bucket, options).map(drop),
+            Location::S3 { bucket, .. } => s3::client(bucket, options, &Variables::of_process()).map(drop),
+            Location::Azure(azure) => azure.client(&Variables::of_process()).map(drop),
         }
     }
 
-    /// Opens a directory or `s3://BUCKET/PREFIX`. It sends no request.
+    /// Opens a directory, `s3://BUCKET/PREFIX` or `azure://ACCOUNT/CONTAINER/PREFIX?...`. It sends no request.
     pub fn open(location: &str, options: &S3Options) -> Result<Self, Error> {
+        Self::open_with(location, options, &Variables::of_process())
+    }
+
+    pub(crate) fn open_with(location: &str, options: &S3Options, variables: &Variables) -> Result<Self, Error> {
         let (objects, directory): (Arc<dyn ObjectStore>, _) = match Location::parse(location)? {
             Location::Directory(path) => {
                 let missing = || Error::NotFound(format!("{location} is not a directory"));
                 let files = LocalFileSystem::new_with_prefix(path).ok().filter(|_| path.is_dir());
                 (Arc::new(files.ok_or_else(missing)?.with_fsync(true)), Some(path.to_owned()))
             }
-            Location::S3 { bucket, prefix } => (Arc::new(PrefixStore::new(s3::client(bucket, options)?, prefix)), None),
+            Location::S3 { bucket, prefix } => {
+                (Arc::new(PrefixStore::new(s3::client(bucket, options, variables)?, prefix)), None)
+            }
+            Location::Azure(azure) => (Arc::new(PrefixStore::new(azure.client(variables)?, azure.prefix)), None),
         };
         Ok(Self { objects, location: location.to_owned(), directory, cache: None, notify: None, is_simulated: false })
+    }
+
+    /// True if the credentials of this location come from the cloud's identity service, and renew themselves.
+    pub fn has_cloud_identity(location: &str, options: &S3Options) -> bool {
+        match Location::parse(location) {
+            Ok(Location::S3 { .. }) => options.instance_credentials,
+            Ok(Location::Azure(azure)) => azure.has_identity(),
+            Ok(Location::Directory(_)) | Err(_) => false,
+        }
     }
 
     /// Like [`Store::open`], but creates a missing directory. A bucket must exist.
@@ -148,12 +171,23 @@ impl Store {
     }
 
     pub(crate) fn failed(&self, action: &str, name: &str, error: &object_store::Error) -> Error {
+        if is_cold(error) {
+            return Error::Cold(format!(
+                "{name} in {self} is in cold storage: restore it there, and exempt the store from the rule that moved it"
+            ));
+        }
         Error::Unavailable(format!("failed to {action} {name} in {self}: {error}"))
     }
 
     /// Writes an object atomically and durably.
     pub async fn put(&self, name: &str, content: Vec<u8>) -> Result<(), Error> {
-        let written = self.request(self.objects.put(&name.into(), content.into())).await;
+        let (key, content) = (Key::from(name), PutPayload::from(content));
+        let mut written = self.request(self.objects.put(&key, content.clone())).await;
+        // Azure does not overwrite an object in cold storage.
+        if written.as_ref().is_err_and(is_cold) {
+            self.delete(vec![name.into()]).await?;
+            written = self.request(self.objects.put(&key, content)).await;
+        }
         written.map(drop).map_err(|error| self.failed("write", name, &error))
     }
 
@@ -211,6 +245,8 @@ impl Store {
         };
         let listed = self.request(listed.map_ok(|object| object.location.to_string()).try_collect());
         let mut names: Vec<String> = listed.await.map_err(|error| self.failed("list", folder, &error))?;
+        // Not every service honours the offset.
+        names.retain(|name| Some(name.as_str()) > offset);
         names.sort();
         Ok(names)
     }

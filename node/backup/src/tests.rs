@@ -13,15 +13,15 @@ use crate::{
     *,
 };
 
-struct Fixture {
+pub struct Fixture {
     directory: TempDir,
-    store: Store,
-    recipients: Recipients,
-    identities: Identities,
+    pub store: Store,
+    pub recipients: Recipients,
+    pub identities: Identities,
 }
 
-struct Files {
-    index: Index,
+pub struct Files {
+    pub index: Index,
     content: Vec<Vec<u8>>,
     recipients: Recipients,
     /// The source fails after this many pieces.
@@ -42,7 +42,7 @@ impl Source for Files {
 }
 
 impl Fixture {
-    fn new() -> Self {
+    pub fn new() -> Self {
         let directory = TempDir::new().unwrap();
         let store = Store::create(directory.path().join("store").to_str().unwrap(), &S3Options::default()).unwrap();
         let (identity, recipient) = generate_identity();
@@ -52,12 +52,12 @@ impl Fixture {
         Self { directory, store, recipients, identities }
     }
 
-    fn path(&self, name: &str) -> PathBuf {
+    pub fn path(&self, name: &str) -> PathBuf {
         self.directory.path().join(name)
     }
 
     /// A backup taken on `day`, with a retention of two days.
-    fn files(&self, day: u64, content: &[&[u8]]) -> Files {
+    pub fn files(&self, day: u64, content: &[&[u8]]) -> Files {
         let mut index = Index {
             format: Index::FORMAT,
             id: format!("day-{day}"),
@@ -78,13 +78,13 @@ impl Fixture {
         Files { index, content, recipients: self.recipients.clone(), budget: AtomicU32::new(u32::MAX) }
     }
 
-    async fn write(&self, day: u64, content: &[&[u8]]) -> (Index, u64) {
+    pub async fn write(&self, day: u64, content: &[&[u8]]) -> (Index, u64) {
         let files = self.files(day, content);
         let written = self.store.write(&files.index, &files).await.unwrap();
         (files.index, written.pieces)
     }
 
-    async fn problems(&self, index: &Index) -> Vec<String> {
+    pub async fn problems(&self, index: &Index) -> Vec<String> {
         self.store.verify(index, Some(&self.identities)).await.unwrap()
     }
 }

@@ -30,7 +30,7 @@ const DRILL_ADVICE: &str = "To test a backup beside a running cluster, pass --dr
 /// The arguments of `restore`.
 #[derive(Default, clap::Args)]
 pub struct Restore {
-    /// The backup directory. With --identity, a store of encrypted backups: a directory or s3://BUCKET/PREFIX.
+    /// The backup directory. With --identity, a store of encrypted backups: a directory, s3://... or azure://....
     #[arg(long, value_name = "DIRECTORY")]
     pub(super) from: PathBuf,
     #[command(flatten)]
@@ -148,7 +148,7 @@ impl Restore {
     }
 
     fn local_members(&self, config: &NodeConfig) -> anyhow::Result<BTreeSet<(u64, String)>> {
-        let is_store = self.from.to_string_lossy().starts_with("s3://") || self.from.join("pieces").is_dir();
+        let is_store = self.from.to_string_lossy().contains("://") || self.from.join("pieces").is_dir();
         ensure!(
             !is_store,
             "{} is a store of encrypted backups: pass the secret key with --identity",

@@ -62,8 +62,12 @@ pub fn check(config: &NodeConfig) -> Result<(), String> {
         .transpose()
         .map_err(|error| error.to_string())?;
     transport.check_partners().map_err(|error| error.to_string())?;
-    let trust = transport.tls().map(|tls| tls.current());
-    let trust = trust.map(|set| [set.warnings(), trust_warnings(&set.cas, SystemClock.wall_ms())].concat());
+    let trust = transport.tls().map(|tls| {
+        let (set, now_ms) = (tls.current(), SystemClock.wall_ms());
+        let now_s = (now_ms / 1000) as i64;
+        let soon = tls.expiries(now_s).into_iter().filter(|it| !it.breaks_trust(now_s)).filter_map(|it| it.warning);
+        [set.warnings(), trust_warnings(&set.cas, now_ms), set.delta_warnings(), soon.collect()].concat()
+    });
     ops::resources::raise_open_files_max();
     for warning in trust.into_iter().flatten().chain(preflight::limit_warnings(config)).chain(backup.warnings) {
         eprintln!("alertd: warning: {warning}");

@@ -20,6 +20,8 @@ use crate::{
 
 /// After this time the credentials are read again.
 const REOPEN_AFTER: Duration = Duration::from_secs(10);
+/// The same for a cloud's identity, because each new client requests new credentials.
+const REOPEN_WITH_IDENTITY_AFTER: Duration = Duration::from_secs(900);
 
 /// The owner of a bucket is read again after this time.
 const OWNED_FOR: Duration = Duration::from_secs(120);
@@ -57,7 +59,9 @@ impl Destination {
     pub async fn open(&self, node: &Maintenance) -> anyhow::Result<Option<Store>> {
         let (files, memory, location, options) =
             (self.host.files.clone(), self.memory.clone(), self.location.clone(), self.options.clone());
-        let recent = self.opened.lock().clone().filter(|(at, _)| at.elapsed() < REOPEN_AFTER);
+        let kept_for =
+            if Store::has_cloud_identity(&location, &options) { REOPEN_WITH_IDENTITY_AFTER } else { REOPEN_AFTER };
+        let recent = self.opened.lock().clone().filter(|(at, _)| at.elapsed() < kept_for);
         let recent = self.given.clone().map(|store| (Instant::now(), store)).or(recent);
         let open = move || {
             let was_used = files.read(&memory).is_ok_and(|used| used == location.as_bytes());

@@ -3,7 +3,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use alert_backup::{Index, Segment, Signed, Store, limits::ERASURE_DELAY_MS};
+use alert_backup::{Index, IndexFile, Signed, Store, limits::ERASURE_DELAY_MS};
 use alert_core::alert::time::iso_text;
 use anyhow::{Context, anyhow};
 use tokio::time::{Instant, timeout, timeout_at};
@@ -20,8 +20,13 @@ pub const RETRY_AFTER: (Duration, Duration) = (Duration::from_secs(5), Duration:
 /// The time between two verifications of new log segments.
 const VERIFY_INTERVAL: Duration = Duration::from_secs(30);
 
-/// The time between two checks that no expiry rule has deleted a part of the newest backup or its log.
+/// The time between two checks that no bucket rule has deleted or archived a part of the newest backup or its log.
 const PRESENCE_INTERVAL: Duration = Duration::from_secs(300);
+/// Such a check makes one request for each piece. So that time applies once for every this many pieces.
+const PIECES_PER_PRESENCE_INTERVAL: u32 = 2000;
+
+/// Bucket rules run about once a day.
+const COLD_WARNING_TIME: Duration = Duration::from_secs(3 * 24 * 3600);
 
 /// What a restore would start from.
 #[derive(Clone, Copy)]
@@ -86,10 +91,10 @@ impl Schedule {
         {
             let is_cut = position.wait_for(|it| it.as_ref().is_some_and(|it| it.base_index > index));
             let _ = timeout_at(due.min(Instant::now() + VERIFY_INTERVAL), is_cut).await;
-            if self.present_at.elapsed() >= PRESENCE_INTERVAL {
+            let pieces: u32 = newest.files.iter().map(IndexFile::pieces).sum();
+            if self.present_at.elapsed() >= PRESENCE_INTERVAL * pieces.div_ceil(PIECES_PER_PRESENCE_INTERVAL) {
                 let store = self.open().await?;
-                let segments = store.segments(newest.epoch, newest.log_index).await?;
-                if !store.holds(&newest).await? || Segment::reach(&segments, newest.log_index) < index {
+                if !store.holds(&newest).await? || store.readable_log(newest.epoch, newest.log_index).await? < index {
                     report_loss(&newest);
                     return Ok(());
                 }
@@ -152,6 +157,13 @@ impl Schedule {
         let (index, store) = (backup.index.clone(), self.open().await?);
         self.audit.record(audit_entry(&self.node, &index, &self.destination.location)).await?;
         let written = store.write(&index, &backup).await?;
+        if written.cold_pieces > 0 {
+            let warning = format!(
+                "a rule of {store} moves parts of backups to cold storage, where no restore can read them; they were \
+                 uploaded again, but exempt the store from that rule"
+            );
+            self.node.health.raise_for(Condition::BackupsGoCold, warning, COLD_WARNING_TIME);
+        }
         let corrupt = store.drop_corrupt_pieces(&index, &mut self.cursor).await?;
         if !corrupt.is_empty() {
             failures("verify").increment(1);
@@ -186,7 +198,10 @@ impl Schedule {
 
 fn report_loss(backup: &Index) {
     failures("verify").increment(1);
-    tracing::error!(id = backup.id, "the store has lost objects of the newest backup; check its expiry rules");
+    tracing::error!(
+        id = backup.id,
+        "the store has lost or archived objects of the newest backup; check its lifecycle rules"
+    );
 }
 
 fn audit_entry(node: &Maintenance, index: &Index, location: &str) -> AuditEntry {

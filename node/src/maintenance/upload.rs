@@ -3,7 +3,7 @@
 use std::{io, ops::Range, path::Path};
 
 use alert_audit::{Indexes, LogFile};
-use alert_backup::{AuditWriter, Recipients, Span, Store, limits::PIECE_BYTES};
+use alert_backup::{AuditWriter, Recipients, Safety, Span, Store, limits::PIECE_BYTES};
 use alert_core::audit::{End, LOG_ID_FILE, first_sequence};
 use anyhow::{Context, ensure};
 
@@ -196,13 +196,16 @@ impl<'a> Upload<'a> {
         let is_needed = match self.writer.log().span(&name) {
             Some(span) if is_leaving => {
                 let stored = if has_sealed { name_of(&file.sealed_path()) } else { name.clone() };
-                let is_damaged =
-                    span.size_bytes != file.size_bytes || !self.writer.is_intact(self.store, &stored, span).await?;
-                if is_damaged {
+                let safety = match span.size_bytes == file.size_bytes {
+                    true => self.writer.safety(self.store, &stored, span).await?,
+                    false => Safety::Lost,
+                };
+                // An audit archive may be meant to go to cold storage, so that is no failure.
+                if safety == Safety::Lost {
                     failures("audit").increment(1);
                     tracing::error!(file = name, "the archived copy of an audit file is damaged: uploading it again");
                 }
-                is_damaged
+                safety != Safety::Safe
             }
             None if is_leaving => true,
             _ if has_sealed || !file.is_indexed => false,

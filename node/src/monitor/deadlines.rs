@@ -8,13 +8,7 @@ use alert_core::state::{
 use metrics::gauge;
 use tokio::time::Instant;
 
-use crate::{
-    backend::ReadHandle,
-    health::{Condition, Round},
-    ops::metric,
-    raft::RaftNode,
-    seam::Lane,
-};
+use crate::{backend::ReadHandle, health::Round, ops::metric, raft::RaftNode, seam::Lane};
 
 const INTERVAL: Duration = Duration::from_secs(5);
 /// The pause after a pass is at least this many times as long as the pass, so a large backlog costs little CPU time.
@@ -26,15 +20,13 @@ pub async fn watch(node: RaftNode) -> Round {
     let Ok(handle) = node.served() else { return Some(INTERVAL) };
     let (started, now_ms) = (Instant::now(), handle.meta.time_ms.max(node.host().clock.wall_ms()));
     let measured = node.host().run(Lane::Read, move || measure(&handle, now_ms)).await;
-    let lapses = measured.inspect_err(|error| tracing::warn!(%error, "failed to count missed deadlines")).ok()?;
-    node.health().set(Condition::AgreementLapses, (!lapses.is_empty()).then(|| lapses.join(". ")));
+    measured.inspect_err(|error| tracing::warn!(%error, "failed to count missed deadlines")).ok()?;
     Some((started.elapsed() * PAUSE_FACTOR).clamp(INTERVAL, PAUSE_MAX))
 }
 
-/// Returns the warnings about lapsing agreements.
-fn measure(handle: &ReadHandle, now_ms: u64) -> Result<Vec<String>, ViewError> {
-    let (view, mut lapses) = (&*handle.view, Vec::new());
-    let Some(rules) = read_rules(view)? else { return Ok(lapses) };
+fn measure(handle: &ReadHandle, now_ms: u64) -> Result<(), ViewError> {
+    let view = &*handle.view;
+    let Some(rules) = read_rules(view)? else { return Ok(()) };
     // No label, so that the count reveals neither the owner nor the category of a covert alert.
     gauge!(metric::HITS_OVERDUE).set(count_overdue_hits(view, &rules, now_ms)? as f64);
     gauge!(metric::HITS_UNDELIVERED).set(exchange::count_undelivered_hits(view)? as f64);
@@ -54,9 +46,6 @@ fn measure(handle: &ReadHandle, now_ms: u64) -> Result<Vec<String>, ViewError> {
         let orders = copies.iter().filter_map(|copy| copy.to_proto(&agreement, &rules, now_ms).order);
         let is_overdue = orders.chain(purge_order(&agreement, now_ms)).any(|order| order.is_overdue);
         gauge!(metric::PURGE_OVERDUE, &labels).set(f64::from(u8::from(is_overdue)));
-        let warning = alert_core::alert::lapse::warning(&agreement, now_ms);
-        gauge!(metric::AGREEMENT_LAPSING, &labels).set(u8::from(warning.is_some()));
-        lapses.extend(warning);
     }
-    Ok(lapses)
+    Ok(())
 }

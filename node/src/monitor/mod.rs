@@ -3,6 +3,7 @@
 mod certificates;
 mod deadlines;
 mod disks;
+pub(crate) mod expiries;
 pub mod home;
 mod machine;
 mod node;
@@ -46,6 +47,7 @@ pub(crate) async fn start(admin: &Admin, audit: &AuditLog, directories: Disks, s
     let mut space = disks::DiskSpace::new(&directories, settings.disk_reserve_mib);
     space.round(node).await;
     detector("disk space").repeat(node, space);
+    health.job("expiries").repeat(node, expiries::Expiries::new(settings.transport.clone()));
     if let Some(transport) = settings.transport {
         let mut revocations = trust::Enforcer(transport.clone());
         revocations.round(admin).await;

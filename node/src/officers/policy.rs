@@ -1,22 +1,24 @@
-//! The officer policy in force.
+//! The rules of one officer policy.
 
-use std::{collections::BTreeMap, fs, path::Path, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fs,
+    path::Path,
+    sync::Arc,
+};
 
 use alert_cluster_config::{
     node::{ClientCa, TlsSection},
     officer_policy::{CERTIFICATE, CLAIMED, PolicyFile, PolicyRule},
 };
-use alert_core::alert::{Caller, Role, party};
+use alert_core::{
+    alert::{Caller, Role, party},
+    pb,
+};
 use anyhow::{Context, Error};
 
 use super::{provider::Provider, token::Required};
-use crate::{
-    api::{
-        ApiError, Callers,
-        internal::{OfficerPolicy, Verified},
-    },
-    backend::BoxFuture,
-};
+use crate::api::{ApiError, Callers, internal::Verified};
 
 struct Rule {
     callers: Callers,
@@ -38,8 +40,39 @@ pub struct Policy {
 impl Policy {
     /// Contacts no provider.
     pub fn read(path: &Path) -> Result<Self, String> {
-        let read = || Self::parse(&fs::read_to_string(path)?, path.parent().unwrap_or(path));
+        let read_ca = |name: &Path| Ok(fs::read(path.with_file_name("").join(name))?);
+        let read = || Self::parse(&fs::read_to_string(path)?, &read_ca);
         read().map_err(|error| format!("--officer-policy {}: {error:#}", path.display()))
+    }
+
+    /// Reads no file, and contacts no provider.
+    pub(super) fn of_stored(policy: &pb::OfficerPolicy) -> Result<Self, String> {
+        let read_ca = |name: &Path| {
+            Ok(policy.ca_files.get(&*name.to_string_lossy()).context("it is not among ca_files")?.clone().into())
+        };
+        Self::parse(&policy.text, &read_ca).map_err(|error| format!("{error:#}"))
+    }
+
+    /// Fails if it could lock operators out, or change the keys on which the node's own policy relies.
+    pub(super) fn check_storable(&self, of_file: Option<&Self>) -> Result<(), String> {
+        if self.rules.iter().any(|it| it.roles.contains(&Role::Operator) && self.providers.contains_key(&it.officer)) {
+            return Err("it requires a token of operators, whom an outage of the provider would then lock out".into());
+        }
+        for own in self.providers.values().map(|it| &it.settings) {
+            let mut of_file = of_file.iter().flat_map(|it| it.providers.values()).map(|it| &it.settings);
+            if of_file.any(|it| it.issuer == own.issuer && it.jwks_uri != own.jwks_uri) {
+                return Err(format!("the node's own policy has another jwks_uri for the issuer {}", own.issuer));
+            }
+        }
+        Ok(())
+    }
+
+    /// The patterns that match none of `callers`.
+    pub(super) fn patterns_without(&self, callers: &BTreeSet<Caller>) -> BTreeSet<String> {
+        let is_unused = |pattern: &String| {
+            pattern.parse().is_ok_and(|it: Callers| !callers.iter().any(|caller| it.contains(caller)))
+        };
+        self.rules.iter().flat_map(|it| it.callers.patterns()).filter(is_unused).collect()
     }
 
     /// Names a pattern that no client CA can certify. If it is misspelt, its callers are not verified.
@@ -57,11 +90,16 @@ impl Policy {
         Some(format!("the officer policy names {pattern}, which no client CA may certify; check its spelling"))
     }
 
-    fn parse(text: &str, directory: &Path) -> anyhow::Result<Self> {
+    fn parse(text: &str, read_ca: &dyn Fn(&Path) -> anyhow::Result<Vec<u8>>) -> anyhow::Result<Self> {
         let (file, mut providers) = (PolicyFile::parse(text).map_err(Error::msg)?, BTreeMap::new());
         let warnings = file.warnings();
         for (name, settings) in file.providers {
-            let provider = Provider::new(settings, directory).with_context(|| format!("providers.{name}"))?;
+            let ca = settings
+                .ca
+                .as_ref()
+                .map(|it| read_ca(it).with_context(|| format!("providers.{name}: {}", it.display())));
+            let provider =
+                Provider::new(settings, ca.transpose()?.as_deref()).with_context(|| format!("providers.{name}"))?;
             providers.insert(name, Arc::new(provider));
         }
         let rule = |PolicyRule { callers, roles, officer, token_scope: scope, token_role: role, .. }| {
@@ -72,28 +110,35 @@ impl Policy {
         let fingerprint = format!("{:.16}", blake3::hash(text.parse::<toml::Table>()?.to_string().as_bytes()).to_hex());
         Ok(Self { rules, providers, fingerprint, warnings })
     }
-}
 
-impl OfficerPolicy for Policy {
-    fn verify<'a>(
-        &'a self,
-        caller: &'a Caller,
-        token: &'a str,
-    ) -> BoxFuture<'a, Result<Option<Verified>, Box<ApiError>>> {
-        let rule = self.rules.iter().find(|it| it.roles.contains(&caller.role) && it.callers.contains(caller));
-        Box::pin(async move {
-            let Some(rule) = rule else { return Ok(None) };
-            Ok(match rule.officer.as_str() {
-                CLAIMED => None,
-                CERTIFICATE => {
-                    Some(Verified { name: caller.system.clone(), by: CERTIFICATE.into(), ..Default::default() })
-                }
-                provider => Some(self.providers[provider].verify(&rule.required, token).await?),
-            })
+    fn rule_for(&self, caller: &Caller) -> Option<&Rule> {
+        self.rules.iter().find(|it| it.roles.contains(&caller.role) && it.callers.contains(caller))
+    }
+
+    pub(super) fn covers(&self, caller: &Caller) -> bool {
+        self.rule_for(caller).is_some()
+    }
+
+    /// How it verifies the officers of `caller`; `None` if no rule matches.
+    pub(super) fn describe(&self, caller: &Caller) -> Option<String> {
+        let Rule { officer, required: Required { scope, role }, .. } = self.rule_for(caller)?;
+        let Some(provider) = self.providers.get(officer) else { return Some(officer.clone()) };
+        let parts =
+            [("scope", scope), ("role", role)].map(|(what, value)| value.as_ref().map(|it| format!(", {what} {it}")));
+        let (issuer, audiences) = (provider.settings.namespace(), provider.settings.audiences.join(" or "));
+        Some(format!("a token from {issuer} for {audiences}{}", String::from_iter(parts.into_iter().flatten())))
+    }
+
+    pub(super) async fn verify(&self, caller: &Caller, token: &str) -> Result<Option<Verified>, Box<ApiError>> {
+        let Some(rule) = self.rule_for(caller) else { return Ok(None) };
+        Ok(match rule.officer.as_str() {
+            CLAIMED => None,
+            CERTIFICATE => Some(Verified { name: caller.system.clone(), by: CERTIFICATE.into(), ..Default::default() }),
+            provider => Some(self.providers[provider].verify(&rule.required, token).await?),
         })
     }
 
-    fn guards_reviews(&self) -> bool {
+    pub(super) fn guards_reviews(&self) -> bool {
         self.rules.iter().any(|it| it.officer != CLAIMED && it.roles.contains(&Role::Bureau))
     }
 }
@@ -101,6 +146,25 @@ impl OfficerPolicy for Policy {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn parse(text: &str) -> Result<Policy, String> {
+        Policy::of_stored(&pb::OfficerPolicy { text: text.into(), ..Default::default() })
+    }
+
+    #[test]
+    fn a_stored_policy_locks_out_no_operator_and_replaces_no_keys_of_the_file() {
+        let policy = |settings, role| {
+            parse(&format!(
+                "providers.staff = {{ {settings} issuer = 'http://127.0.0.1:1', audiences = ['a'] }}
+                 rules = [{{ callers = 'GB/*/*', roles = ['{role}'], officer = 'staff' }}]"
+            ))
+        };
+        let check = |settings, role| policy(settings, role)?.check_storable(policy("", "bureau").ok().as_ref());
+        assert_eq!(check("", "search"), Ok(()));
+        assert!(check("", "operator").unwrap_err().contains("lock out"));
+        assert!(check("jwks_uri = 'http://127.0.0.1:2',", "search").unwrap_err().contains("another jwks_uri"));
+        assert!(check("ca = '/etc/hosts',", "search").unwrap_err().contains("not among ca_files"));
+    }
 
     #[test]
     fn a_provider_that_may_confuse_reviewing_officers_gets_a_warning() {
@@ -116,7 +180,7 @@ mod tests {
                 "providers.staff = {{ {settings} issuer = 'http://127.0.0.1:1', audiences = ['a'] }}
                  rules = [{{ callers = 'GB/*/*', roles = ['{role}'], officer = 'staff' }}]"
             );
-            assert_eq!(Policy::parse(&text, Path::new("")).unwrap().warnings.len(), count, "{text}");
+            assert_eq!(parse(&text).unwrap().warnings.len(), count, "{text}");
         }
     }
 
@@ -124,7 +188,7 @@ mod tests {
     fn a_mistake_is_an_error_and_never_a_weaker_policy() {
         let provider = "providers.staff = { issuer = 'http://127.0.0.1:1', audiences = ['a'] }\n";
         let valid = format!("{provider}rules = [{{ callers = 'GB/*/*', roles = ['bureau'], officer = 'staff' }}]");
-        assert!(Policy::parse(&valid, Path::new("")).unwrap().guards_reviews());
+        assert!(parse(&valid).unwrap().guards_reviews());
         for (from, to, expected) in [
             ("'staff'", "'stuff'", "rule 1: officer is 'stuff'"),
             ("'bureau'", "'buro'", "unknown role"),
@@ -142,7 +206,7 @@ mod tests {
             ("'staff'", "'staff', token_role = ''", "token_role is empty"),
             (&valid, "", "missing field `rules`"),
         ] {
-            let error = format!("{:#}", Policy::parse(&valid.replace(from, to), Path::new("")).err().unwrap());
+            let error = parse(&valid.replace(from, to)).err().unwrap();
             assert!(error.contains(expected), "{error}");
         }
     }

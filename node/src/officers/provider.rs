@@ -1,6 +1,6 @@
 //! One OpenID Connect provider. A call waits for it only if no known key has signed the token.
 
-use std::{path::Path, time::Duration};
+use std::time::Duration;
 
 use alert_cluster_config::officer_policy::{ProviderSettings, is_secure_url};
 use anyhow::{Context, ensure};
@@ -48,14 +48,14 @@ fn secure_url(text: &str) -> anyhow::Result<Url> {
 }
 
 impl Provider {
-    /// A relative `ca` starts at `directory`.
-    pub fn new(settings: ProviderSettings, directory: &Path) -> anyhow::Result<Self> {
+    /// `ca` is the content of the file that the settings name.
+    pub fn new(settings: ProviderSettings, ca: Option<&[u8]>) -> anyhow::Result<Self> {
         https::install_tls_provider();
         let mut builder = Client::builder().timeout(REQUEST_TIMEOUT).redirect(redirect::Policy::none());
         if secure_url(&settings.issuer)?.scheme() == "http" {
             builder = builder.tls_certs_only([]).no_proxy();
-        } else if let Some(path) = settings.ca.as_ref().map(|it| directory.join(it)) {
-            builder = builder.tls_certs_only(https::read_cas(&path).map_err(anyhow::Error::msg)?);
+        } else if let Some(pem) = ca {
+            builder = builder.tls_certs_only(https::parse_cas(pem).context("its ca holds no PEM certificate")?);
         }
         let client = builder.build().context("failed to set up TLS; set ca, or install the system's CAs")?;
         Ok(Self {
@@ -126,7 +126,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn only_a_bounded_number_of_calls_wait_for_a_key() {
         let settings = toml::from_str("issuer = 'http://127.0.0.1:1'\naudiences = ['a']").unwrap();
-        let provider = Provider::new(settings, Path::new("")).unwrap();
+        let provider = Provider::new(settings, None).unwrap();
         let mut waiting = Vec::from_iter((0..WAITING_CALLS_MAX).map(|_| Box::pin(provider.refresh())));
         assert!(waiting.iter_mut().all(|it| it.now_or_never().is_none()));
         assert_eq!(provider.refresh().now_or_never(), Some(false));

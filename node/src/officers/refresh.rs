@@ -4,6 +4,7 @@ use std::{sync::Arc, time::Duration};
 
 use tokio::{
     sync::Mutex,
+    task::JoinHandle,
     time::{Instant, timeout},
 };
 
@@ -24,32 +25,57 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(5);
 /// Bounds the requests that tokens with unknown keys cause.
 const PAUSE_MIN: Duration = Duration::from_millis(500);
 
-struct Refresher {
-    policy: Arc<Policy>,
+/// A provider of a policy in force.
+struct Watched {
+    name: String,
+    provider: Arc<Provider>,
+    job: JoinHandle<()>,
+}
+
+#[derive(Default)]
+struct InForce {
+    providers: Vec<Watched>,
+    /// Why the stored policy is unusable.
+    problem: Option<String>,
+}
+
+pub(super) struct Refresher {
     node: RaftNode,
+    in_force: parking_lot::Mutex<InForce>,
     /// The sets in force, and whether they are on disk.
     sets: Mutex<(KeySets, bool)>,
 }
 
-impl Policy {
-    /// Loads the stored keys, and starts a job for each provider.
-    pub async fn start(self: &Arc<Self>, node: &RaftNode) {
+impl Refresher {
+    /// Loads the stored keys.
+    pub async fn new(node: &RaftNode) -> Arc<Self> {
         let sets: KeySets = serde_json::from_slice(&stored::read(node).await).unwrap_or_default();
-        let refresher =
-            Arc::new(Refresher { policy: self.clone(), node: node.clone(), sets: Mutex::new((sets.clone(), true)) });
-        for provider in self.providers.values().cloned() {
-            if let Some(set) = sets.get(&provider.settings.issuer) {
+        Arc::new(Self { node: node.clone(), in_force: Default::default(), sets: Mutex::new((sets, true)) })
+    }
+
+    /// Runs a job for each provider of `policies`, and ends the others.
+    pub async fn keep_current(self: &Arc<Self>, policies: Vec<&Policy>, problem: Option<String>) {
+        // With this lock, no job is ended while it writes the file.
+        let sets = self.sets.lock().await;
+        let mut earlier = std::mem::take(&mut self.in_force.lock().providers);
+        let watch = |(name, provider): (&String, &Arc<Provider>)| {
+            if let Some(at) = earlier.iter().position(|it| Arc::ptr_eq(&it.provider, provider)) {
+                return earlier.swap_remove(at);
+            }
+            if let Some(set) = sets.0.get(&provider.settings.issuer) {
                 provider.keys.store(Keys::of(&set.jwks).into());
             }
             provider.wanted.notify_one();
-            let job = node.health().job("sign-in keys").overdue_after(5 * INTERVAL);
-            job.repeat(&refresher, move |it: Arc<Refresher>| it.round(provider.clone()));
-        }
-        refresher.report();
+            let (job, own) = (self.node.health().job("sign-in keys").overdue_after(5 * INTERVAL), provider.clone());
+            let job = job.repeat(self, move |it: Arc<Self>| it.round(own.clone()));
+            Watched { name: name.clone(), provider: provider.clone(), job }
+        };
+        let providers = policies.into_iter().flat_map(|it| &it.providers).map(watch).collect();
+        earlier.iter().for_each(|it| it.job.abort());
+        *self.in_force.lock() = InForce { providers, problem };
+        self.report();
     }
-}
 
-impl Refresher {
     async fn round(self: Arc<Self>, provider: Arc<Provider>) -> Round {
         let has_failed = provider.fetched.borrow().iter().any(|it| it.error.is_some());
         let _ = timeout(if has_failed { RETRY_INTERVAL } else { INTERVAL }, provider.wanted.notified()).await;
@@ -70,7 +96,10 @@ impl Refresher {
         let old = sets.get(issuer);
         if let Some(set) = found.filter(|new| result.is_ok() || old.is_none_or(|old| old.seen_ms < new.seen_ms)) {
             if old.is_none_or(|old| old.jwks != set.jwks) {
-                provider.keys.store(Keys::of(&set.jwks).into());
+                // Both policies may have this issuer.
+                let in_force = self.in_force.lock();
+                let alike = in_force.providers.iter().filter(|it| it.provider.settings.issuer == *issuer);
+                alike.for_each(|it| it.provider.keys.store(Keys::of(&set.jwks).into()));
                 *is_stored = false;
             }
             sets.insert(issuer.clone(), set);
@@ -83,8 +112,9 @@ impl Refresher {
     }
 
     fn report(&self) {
-        let (mut old, mut missing) = (Vec::new(), Vec::new());
-        for (name, provider) in &self.policy.providers {
+        let in_force = self.in_force.lock();
+        let (mut old, mut missing) = (Vec::new(), Vec::from_iter(in_force.problem.clone()));
+        for Watched { name, provider, .. } in &in_force.providers {
             let error = provider.fetched.borrow().as_ref().and_then(|it| it.error.clone());
             if provider.keys.load().is_empty() {
                 let why = error.unwrap_or("it has not sent a usable key".into());

@@ -8,7 +8,7 @@ const LAYERS: &[&[&str]] = &[
     &["main"],
     &["command"],
     &["server"],
-    &["assembly", "preflight"],
+    &["access", "assembly", "preflight"],
     &["maintenance", "monitor"],
     &["recovery"],
     &["cluster", "jobs", "officers"],

@@ -1,14 +1,12 @@
 //! One client for each authority that owns alerts. Each bureau manages its own alerts. The National Crime Agency, as
 //! the gateway, manages alerts from abroad.
 
-use std::{collections::BTreeMap, path::PathBuf, sync::Mutex, sync::PoisonError};
+use std::collections::BTreeMap;
 
-use alert_client::{AlertClient, ClientConfig};
-use alert_cluster_config::{
-    dev_ca::{DevCa, Holder},
-    identity::roles,
-};
+use alert_client::AlertClient;
+use alert_cluster_config::identity::roles;
 use alert_proto::v1 as pb;
+use tokio::sync::Mutex;
 
 use crate::process::LocalCluster;
 
@@ -17,34 +15,24 @@ pub(super) const GATEWAY: &str = "nca";
 /// Value of the code list "purpose" for whoever keeps alerts.
 const PURPOSE: &str = "alert-management";
 
-/// Issues a certificate for each authority, when it is first needed.
-pub(super) struct Bureaus {
-    directory: PathBuf,
-    config: ClientConfig,
+/// Adds a caller for each authority, when it is first needed.
+pub(super) struct Bureaus<'a> {
+    cluster: &'a LocalCluster,
     clients: Mutex<BTreeMap<String, AlertClient>>,
 }
 
-impl Bureaus {
-    pub(super) fn new(cluster: &LocalCluster) -> anyhow::Result<Self> {
-        Ok(Self {
-            directory: cluster.directory().to_owned(),
-            config: cluster.client_config("bureau")?,
-            clients: Mutex::default(),
-        })
+impl<'a> Bureaus<'a> {
+    pub(super) fn new(cluster: &'a LocalCluster) -> Self {
+        Self { cluster, clients: Mutex::default() }
     }
 
     /// The client of the authority's bureau.
-    pub(super) fn of(&self, authority: &str) -> anyhow::Result<AlertClient> {
-        let mut clients = self.clients.lock().unwrap_or_else(PoisonError::into_inner);
+    pub(super) async fn of(&self, authority: &str) -> anyhow::Result<AlertClient> {
+        let mut clients = self.clients.lock().await;
         if let Some(client) = clients.get(authority) {
             return Ok(client.clone());
         }
-        let system = format!("bureau-{authority}");
-        let authorities = DevCa::open_or_create(&self.directory.join("ca"), "uk-clients")?;
-        let holder = Holder::client(roles::BUREAU, roles::HOME_COUNTRY, authority, &system);
-        let (certificate, key) = authorities.issue(&holder)?.write(&self.directory.join("tls"), &system)?;
-        let mut config = self.config.clone();
-        (config.tls.certificate, config.tls.key) = (Some(certificate), Some(key));
+        let mut config = self.cluster.add_caller(&format!("bureau-{authority}"), roles::BUREAU, authority).await?;
         config.caller.officer = Some(format!("{authority}-desk"));
         config.caller.purpose = Some(PURPOSE.to_owned());
         let client = AlertClient::builder().config(&config).build()?;

@@ -39,11 +39,11 @@ pub(super) struct Run {
 /// Runs the streams, kills the leader, and tells the longest gaps.
 pub(super) async fn kill_the_leader(
     cluster: &LocalCluster,
-    bureaus: &Bureaus,
+    bureaus: &Bureaus<'_>,
     stage: &mut Stage,
 ) -> anyhow::Result<Run> {
     stage.heading("Leader failover");
-    let writes = traffic::writes(bureaus.of(GATEWAY)?, "demo-failover", WRITE_EVERY);
+    let writes = traffic::writes(bureaus.of(GATEWAY).await?, "demo-failover", WRITE_EVERY);
     let searches = traffic::searches(questions::partner(cluster)?, SEARCH_EVERY);
     let begun = Instant::now();
     stage.line("Sending a write every 10 ms and a partner's search every 5 ms, without waiting for responses.");

@@ -88,7 +88,7 @@ pub fn open_agreement(id: String) -> pb::Agreement {
 /// Writes the file of alerts and imports it, each authority's alerts by its own bureau.
 pub(super) async fn import(
     cluster: &LocalCluster,
-    bureaus: &Bureaus,
+    bureaus: &Bureaus<'_>,
     options: Options,
     stage: &mut Stage,
 ) -> anyhow::Result<()> {
@@ -159,7 +159,7 @@ struct Counts {
     reasons: Vec<String>,
 }
 
-async fn read_in(path: PathBuf, bureaus: &Bureaus, total: u64) -> anyhow::Result<Counts> {
+async fn read_in(path: PathBuf, bureaus: &Bureaus<'_>, total: u64) -> anyhow::Result<Counts> {
     let (parsed, mut alerts) = mpsc::channel(READ_AHEAD);
     let reader = tokio::task::spawn_blocking(move || read_lines(&path, &parsed));
     let (told, mut outcomes) = mpsc::channel(READ_AHEAD);
@@ -193,7 +193,7 @@ async fn read_in(path: PathBuf, bureaus: &Bureaus, total: u64) -> anyhow::Result
             Some(lane) => lane,
             None => {
                 let (lane, lines) = mpsc::channel(READ_AHEAD);
-                let client = bureaus.of(keeper)?;
+                let client = bureaus.of(keeper).await?;
                 let told = told.clone();
                 imports.spawn(async move {
                     let mut answers = client.import(ReceiverStream::new(lines));

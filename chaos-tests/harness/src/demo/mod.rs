@@ -61,6 +61,7 @@ pub async fn run(options: Options) -> anyhow::Result<()> {
     stage.heading("Three nodes, as three data centres on this machine");
     let keep = if options.keep { Keep::Running } else { Keep::Nothing };
     let cluster = LocalCluster::builder()
+        .advised()
         .nodes(3)
         .data_centres(&DATA_CENTRES)
         .partners(&[alert_synth::known::PARTNER])
@@ -80,10 +81,7 @@ pub async fn run(options: Options) -> anyhow::Result<()> {
 }
 
 async fn show(cluster: &LocalCluster, options: Options, stage: &mut Stage) -> anyhow::Result<()> {
-    cluster.start_all()?;
-    cluster.wait_all_live().await?;
-    cluster.form().await?;
-    cluster.wait_all_ready().await?;
+    cluster.bring_up().await?;
     let leader = cluster.wait_leader().await?;
     for node in cluster.nodes() {
         let config = node.config()?;
@@ -102,9 +100,11 @@ async fn show(cluster: &LocalCluster, options: Options, stage: &mut Stage) -> an
         cluster.directory().display()
     ));
 
-    let bureaus = Bureaus::new(cluster)?;
+    let bureaus = Bureaus::new(cluster);
+    cluster.wait_for_added_callers().await?;
     load::agreement(cluster, stage).await?;
     load::import(cluster, &bureaus, options, stage).await?;
+    cluster.declare_loaded().await?;
     // A search may miss what was written in the second before it, and a small import takes no longer.
     cluster.wait_same_state().await?;
     questions::ask(cluster, stage).await?;

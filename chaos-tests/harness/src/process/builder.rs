@@ -17,6 +17,7 @@ use anyhow::{Context, bail};
 
 use super::{
     binaries::Binaries,
+    certificates::SetUp,
     cleanup::Keeper,
     cluster::LocalCluster,
     node::NodeSettings,
@@ -57,6 +58,7 @@ pub struct ClusterBuilder {
     ready_limit: Duration,
     keep: Keep,
     is_resumable: bool,
+    set_up: SetUp,
 }
 
 impl Default for ClusterBuilder {
@@ -75,6 +77,7 @@ impl Default for ClusterBuilder {
             environment: vec![("ALERTD_DRAIN_S".into(), "0".into())],
             change: None,
             is_resumable: false,
+            set_up: SetUp::Generated,
             ready_limit: READY_LIMIT,
             keep: if kept { Keep::Files } else { Keep::Nothing },
         }
@@ -105,6 +108,17 @@ impl ClusterBuilder {
     pub fn partners(mut self, countries: &[&str]) -> Self {
         self.partners = countries.iter().map(|country| (*country).to_owned()).collect();
         self
+    }
+
+    /// Gives the nodes all of the generator's options. They then form the cluster by themselves, and give no negative
+    /// result before [`LocalCluster::declare_loaded`]. Default: only the generator's certificates and identity rules.
+    pub fn advised(self) -> Self {
+        Self { set_up: SetUp::Advised, ..self }
+    }
+
+    /// Uses development certificates, which state their own roles, and no options. Every release accepts these.
+    pub fn development(self) -> Self {
+        Self { set_up: SetUp::Development, ..self }
     }
 
     /// Turns on the HTTP/JSON API of every node.
@@ -184,12 +198,15 @@ impl ClusterBuilder {
         } else {
             PortBlock::take(&addresses)?
         };
-        let plan = DevCluster {
+        let mut plan = DevCluster {
             partners: self.partners,
             http: self.http,
             log_filter: self.log_filter,
             ..DevCluster::on_loopback(&directory, self.nodes, &self.data_centres, ports.first)
         };
+        if self.set_up == SetUp::Advised {
+            plan.initial_members = plan.nodes.iter().map(|node| node.raft.to_string()).collect();
+        }
         let settings = NodeSettings {
             program: binaries.alertd,
             logs,
@@ -197,10 +214,11 @@ impl ClusterBuilder {
             outlives: self.keep == Keep::Running,
             environment: self.environment,
         };
-        let files = plan.write_for(self.home)?;
+        let files = self.set_up.write(&plan, self.home)?;
         let cluster = LocalCluster {
             directory,
             home: self.home,
+            set_up: self.set_up,
             plan: Mutex::new(plan),
             data_centres: self.data_centres,
             clients: files.clients.into_iter().collect(),

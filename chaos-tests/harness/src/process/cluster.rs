@@ -12,6 +12,7 @@ use anyhow::{Context, bail};
 
 use super::{
     builder::{Change, ClusterBuilder, Keep},
+    certificates::SetUp,
     cleanup::Keeper,
     node::{NodeProcess, NodeSettings},
     ports::PortBlock,
@@ -26,6 +27,7 @@ const NODES_MAX: u64 = 10;
 /// it was told to [`Keep`] them.
 pub struct LocalCluster {
     pub(super) home: &'static str,
+    pub(super) set_up: SetUp,
     pub(super) directory: PathBuf,
     pub(super) plan: Mutex<DevCluster>,
     pub(super) data_centres: Vec<String>,
@@ -92,7 +94,9 @@ impl LocalCluster {
     pub async fn bring_up(&self) -> anyhow::Result<()> {
         self.start_all()?;
         self.wait_all_live().await?;
-        self.form().await?;
+        if self.set_up != SetUp::Advised {
+            self.form().await?;
+        }
         self.wait_all_ready().await
     }
 
@@ -134,7 +138,7 @@ impl LocalCluster {
         let wider = DevCluster::on_loopback(&self.directory, id, &self.data_centres, self.ports.first);
         let node =
             wider.nodes.into_iter().find(|node| node.id == id).context("the plan holds every number up to its size")?;
-        let path = plan.write_node_for(self.home, &node)?;
+        let path = self.set_up.write_node(&plan, self.home, &node)?;
         plan.nodes.push(node);
         drop(plan);
         self.adopt(id, path)

@@ -10,6 +10,7 @@
 //! * [`wait_until`]: waits for a condition; [`block_on`] serves tests that are not async
 //! * [`Standstill`]: measures scheduler delay, for timing assertions
 //! * `administration`: bootstraps the cluster and adds nodes
+//! * `certificates`: writes the cluster's files, and adds callers
 //! * `binaries`, `ports`, `spawn`, `cleanup`, `http`: program lookup, port allocation, child processes, file cleanup
 //!   and HTTP health checks
 //!
@@ -34,6 +35,7 @@ mod administration;
 mod balancer;
 mod binaries;
 mod builder;
+mod certificates;
 mod cleanup;
 mod clock;
 mod cluster;

@@ -20,6 +20,7 @@ pub(super) async fn fill(cluster: &LocalCluster) -> anyhow::Result<Question> {
     fs::write(&policy, POLICY)?;
     node.set_environment("ALERTD_OFFICER_POLICY", &policy.to_string_lossy());
     node.set_environment("ALERTD_BAR_REMOVED", "true");
+    node.set_environment("ALERTD_CALLER_ROLES", "search");
     node.restart()?;
     node.wait_ready().await?;
     wait_until("feature version 4", LIMIT, || async {

@@ -1,5 +1,5 @@
-//! The part of a fixture that needs feature version 5: notices on hits, a restriction of an erased alert, and a draft
-//! change under the two-officer rule.
+//! The part of a fixture that needs feature version 5: notices on hits, a restriction of an erased alert, a draft
+//! change under the two-officer rule, an added caller and a stored officer policy.
 
 use alert_client::pb;
 use alert_synth::plain;
@@ -10,6 +10,7 @@ use crate::{process::LocalCluster, traffic::create};
 
 /// No other alert of the fixture has it, so the rule hinders no test.
 const CATEGORY: &str = "judicial-procedure";
+const OFFICER_POLICY: &str = "rules = [{ callers = 'GB/met/*', roles = ['search'], officer = 'certificate' }]";
 
 /// Returns the questions about them, and none before feature version 5.
 pub(super) async fn fill(cluster: &LocalCluster) -> anyhow::Result<Vec<Question>> {
@@ -48,5 +49,13 @@ pub(super) async fn fill(cluster: &LocalCluster) -> anyhow::Result<Vec<Question>
     alert.identities = plain::person(123, String::new()).identities;
     let draft = pb::DraftChangeRequest { context: None, alert: Some(alert), expected_version: 1 };
     questions.push(Question::Record(bureau.draft_change(draft).await?.alert_id));
+
+    let (name, role, authority) = ("fixture-desk".into(), "search".into(), "met".into());
+    let caller = Some(pb::AddedCaller { name, role, authority, ..Default::default() });
+    let (operator, edit) = (cluster.client("operator")?, Some(pb::CallerEdit { caller, ..Default::default() }));
+    operator.put_caller(pb::PutCallerRequest { edit, ..Default::default() }).await?;
+    let policy = Some(pb::OfficerPolicy { text: OFFICER_POLICY.into(), ..Default::default() });
+    operator.put_officer_policy(pb::PutOfficerPolicyRequest { policy, ..Default::default() }).await?;
+    questions.extend([Question::AddedCallers, Question::OfficerPolicy]);
     Ok(questions)
 }

@@ -74,6 +74,8 @@ pub(super) enum Question {
     Runs,
     Restrictions,
     ApprovalRule,
+    AddedCallers,
+    OfficerPolicy,
     /// The answer is whether an unverified officer may approve the alert.
     ClaimedApproval(String),
 }
@@ -171,6 +173,14 @@ impl Question {
                 answer.map(|answer| json::to_value(&answer)["alerts"].take())
             }
             Self::ApprovalRule => bureau.approval_rule(Default::default()).await.map(|rule| rule.categories.into()),
+            Self::AddedCallers => {
+                let answer = client("operator")?.added_callers(Default::default()).await;
+                answer.map(|answer| json::to_value(&answer)["callers"].take())
+            }
+            Self::OfficerPolicy => {
+                let answer = client("operator")?.officer_policy(Default::default()).await;
+                answer.map(|answer| json::to_value(&answer)["policy"].take())
+            }
             Self::ClaimedApproval(id) => {
                 let second = bureau.with_defaults(|defaults| defaults.officer_ref = "second-officer".into());
                 match second.approve(pb::ApproveRequest { alert_id: id.clone(), ..Default::default() }).await {

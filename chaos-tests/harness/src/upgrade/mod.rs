@@ -66,7 +66,7 @@ impl Release {
     /// Starts and bootstraps a cluster of this build.
     async fn start(&self, builder: ClusterBuilder) -> anyhow::Result<LocalCluster> {
         let binaries = Binaries { alertd: self.program("alertd") };
-        let cluster = builder.binaries(binaries).write()?;
+        let cluster = builder.development().binaries(binaries).write()?;
         cluster.nodes().iter().try_for_each(|node| self.restrict_config(node))?;
         cluster.start_all()?;
         cluster.wait_all_live().await?;

@@ -1,4 +1,4 @@
-//! Encrypted backups and audit archives, in a directory and in S3.
+//! Encrypted backups and audit archives, in a directory, in S3 and in Azure Blob Storage.
 
 use std::{
     fs,
@@ -8,6 +8,7 @@ use std::{
 
 use alert_cluster_config::node::BackupSection;
 use alert_harness::{
+    azure_server::AzureServer,
     process::{LocalCluster, NodeProcess, not_run, wait_until},
     s3_server::{BUCKET, S3Server},
     traffic,
@@ -241,6 +242,14 @@ async fn scheduled_backups_and_audit_logs_in_s3_outlive_their_node() {
     };
     let flags = ["--s3-endpoint", &server.endpoint, "--s3-credentials-file", server.credentials_file.to_str().unwrap()];
     a_node_outlives_its_disks(section, &flags).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn scheduled_backups_and_audit_logs_in_azure_outlive_their_node() {
+    let Some(server) = AzureServer::start().await else {
+        return not_run("backups in Azure Blob Storage", "it needs Azurite");
+    };
+    a_node_outlives_its_disks(BackupSection { store: Some(server.store.clone()), ..Default::default() }, &[]).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

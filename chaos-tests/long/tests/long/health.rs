@@ -10,7 +10,7 @@ use std::{
 };
 
 use alert_client::codes;
-use alert_cluster_config::dev_ca::{DevCa, Holder};
+use alert_cluster_config::dev_ca::Holder;
 use alert_harness::{
     process::{
         Ailment, Binaries, FakeClock, LocalCluster, LoopDisk, NodeProcess, SickDisk, get, not_run, signal, spawn,
@@ -34,10 +34,10 @@ async fn an_expired_certificate_and_a_stalled_disk_fail_readiness_until_they_are
     }
     let cluster = LocalCluster::builder().nodes(1).write().unwrap();
     let node = cluster.node(1).unwrap();
-    let ca = DevCa::open_or_create(&cluster.directory().join("ca"), "cluster").unwrap();
+    let ca = cluster.ca().unwrap();
     let install = |minutes: u64| {
         let not_after = SystemTime::now() + Duration::from_secs(minutes * 60);
-        let holder = Holder { not_after, ..Holder::node(1, "node1", "home-office", &["127.0.0.1"]) };
+        let holder = Holder { not_after, ..cluster.node_holder(1).unwrap() };
         ca.issue(&holder).unwrap().write(&cluster.directory().join("tls"), "node1").unwrap();
     };
     install(30);
@@ -77,7 +77,8 @@ async fn limits_and_latencies_are_exported_and_the_log_stays_short() {
     for series in [
         version.as_str(),
         "alertstore_start_time_seconds",
-        "alertstore_ca_expires_seconds{ca=\"uk-clients\"}",
+        "alertstore_ca_expires_seconds{ca=\"partner-fr\"}",
+        "alertstore_expires_seconds{kind=\"ca\"",
         "alertstore_open_files ",
         "alertstore_open_files_max",
         "alertstore_memory_bytes",

@@ -8,7 +8,7 @@ use std::{
 };
 
 use alert_client::{codes, pb, typed::Query};
-use alert_cluster_config::dev_ca::{DevCa, Holder};
+use alert_cluster_config::dev_ca::Holder;
 use alert_harness::process::{LocalCluster, NodeProcess, not_run, wait_until};
 use serde_json::json;
 
@@ -81,9 +81,12 @@ async fn one_certificate_is_one_officer() {
     let policy = "rules = [{ callers = 'GB/nca/bureau', roles = ['bureau'], officer = 'claimed' },
                            { callers = 'GB/nca/*', roles = ['bureau'], officer = 'certificate' }]";
     start(&desk, policy).await;
-    let ca = DevCa::open_or_create(&cluster.directory().join("ca"), "uk-clients").unwrap();
+    cluster.wait_for_added_callers().await.unwrap();
+    let group = "caller add officers --role bureau --authority nca --group --subject OU=Officers --yes";
+    desk.done("operator", Form::Table, &Vec::from_iter(group.split(' ')));
+    let ca = cluster.ca().unwrap();
     let hand_to = |name| {
-        ca.issue(&Holder::client("bureau", "GB", "nca", name))
+        ca.issue(&Holder::client("Officers", "", "", name))
             .unwrap()
             .write(&cluster.directory().join("tls"), "bureau")
             .unwrap()

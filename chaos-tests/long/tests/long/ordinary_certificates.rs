@@ -169,7 +169,12 @@ async fn a_usual_file_loads_or_its_conversion_does() {
     }
 
     desk.file("index", "");
-    desk.file("ca.cnf", "[ca]\ndefault_ca=own\n[own]\ndatabase=index\n[odd]\n1.2.3.4=critical,ASN1:NULL\n");
+    desk.file(
+        "ca.cnf",
+        "[ca]\ndefault_ca=own\n[own]\ndatabase=index\n[odd]\n1.2.3.4=critical,ASN1:NULL
+         [base]\nfreshestCRL=URI:http://ca.example/delta.crl
+         [bound]\nbasicConstraints=critical,CA:TRUE\nnameConstraints=permitted;dirName:france\n[france]\nC=FR\n",
+    );
     node.configure(|it| it.tls.cluster_crl = Some(desk.path("crl"))).unwrap();
     for (options, problem) in
         [("-md sha512", "ecdsa-with-SHA512"), ("-md sha256 -crlexts odd", "critical extension 1.2.3.4")]
@@ -177,4 +182,12 @@ async fn a_usual_file_loads_or_its_conversion_does() {
         openssl(&desk, &format!("ca -config ca.cnf -cert ca.pem -keyfile ca.key -gencrl -crldays 1 {options} >crl"));
         assert!(check(pem, key).unwrap().contains(problem), "{options}");
     }
+
+    // These two load, and `--check` names the limit.
+    let warnings = || String::from_utf8(node.run_verb(&["--check"]).unwrap().stderr).unwrap();
+    openssl(&desk, "ca -config ca.cnf -cert ca.pem -keyfile ca.key -gencrl -crldays 1 -md sha256 -crlexts base >crl");
+    assert!(check(pem, key).is_none() && warnings().contains("points to delta CRLs"), "{}", warnings());
+    openssl(&desk, &format!("{NEW} -config ca.cnf -extensions bound -subj /C=FR/CN=CA -keyout fr.key -out fr.pem"));
+    node.configure(|it| it.tls.client_cas[1].path = desk.path("fr.pem")).unwrap();
+    assert!(warnings().contains("a name constraint on directory names, which is not supported"), "{}", warnings());
 }

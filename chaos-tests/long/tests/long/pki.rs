@@ -96,9 +96,9 @@ async fn a_client_ca_has_its_own_identity_rules_crl_and_deny_list() {
     let audited = node.files().unwrap().into_iter().filter(|file| file.path.starts_with(&audit));
     let audited: Vec<u8> = audited.flat_map(|file| fs::read(file.path).unwrap()).collect();
     assert!(String::from_utf8_lossy(&audited).contains("gate-3"), "the audit log names the mapped system");
-    let uk = DevCa::open_or_create(&cluster.directory().join("ca"), "uk-clients").unwrap();
+    let uk = cluster.ca().unwrap();
     let other = |serial| {
-        let holder = Holder { serial: Some(serial), ..Holder::client("search", "GB", "border-force", "other") };
+        let holder = Holder { serial: Some(serial), ..cluster.caller_holder("search").unwrap() };
         client(&cluster, &uk, &holder, &format!("other{serial}"))
     };
     let (other3, other4) = (other(3), other(4));
@@ -146,6 +146,8 @@ async fn a_client_ca_has_its_own_identity_rules_crl_and_deny_list() {
 async fn a_chain_file_is_reported_and_can_be_fixed_and_a_revoked_node_is_cut_off() {
     let cluster = three().write().unwrap();
     let (ca_file, crl_file) = (cluster.directory().join("ca/cluster.pem"), cluster.directory().join("ca/cluster.crl"));
+    let national_ca = cluster.directory().join("ca/national.pem");
+    fs::copy(&ca_file, &national_ca).unwrap();
     let root = DevCa::root("Root").unwrap();
     let (ours, sibling) = (root.intermediate("Cluster CA", 11).unwrap(), root.intermediate("Printers", 12).unwrap());
     fs::write(&ca_file, [ours.certificate_pem(), root.certificate_pem()].concat()).unwrap();
@@ -157,6 +159,7 @@ async fn a_chain_file_is_reported_and_can_be_fixed_and_a_revoked_node_is_cut_off
         let holder = Holder::node(id, &name, "Home Office", &[&format!("127.0.0.{id}")]);
         install(&cluster, &ours, &Holder { serial: Some(id), ..holder }, &name);
         node.configure(|config| {
+            config.tls.client_cas[0].path.clone_from(&national_ca);
             config.tls.cluster_crl = Some(crl_file.clone());
             config.tls.cluster_identities = Some(vec![rule(&["O=Home Office"], "home-office")]);
         })

@@ -2,7 +2,7 @@
 
 use std::{fs, os::unix::fs::symlink};
 
-use alert_cluster_config::dev_ca::{DevCa, Holder};
+use alert_cluster_config::dev_ca::Holder;
 use alert_harness::process::{LocalCluster, wait_until};
 use rustls_pki_types::{CertificateRevocationListDer, pem::PemObject};
 
@@ -27,7 +27,7 @@ async fn until_status(desk: &Desk<'_>, code: i32, text: &str) {
 async fn swapped_crls_load_by_themselves_and_an_older_one_never_does() {
     let cluster = three().write().unwrap();
     let (desk, first) = (Desk::new(&cluster), cluster.node(1).unwrap());
-    let ca = DevCa::open_or_create(&cluster.directory().join("ca"), "uk-clients").unwrap();
+    let ca = cluster.ca().unwrap();
     write_crl(&desk.path("old"), &ca, &[]);
     write_crl(&desk.path("new"), &ca, &[7]);
     let der = |name| CertificateRevocationListDer::from_pem_file(desk.path(name)).unwrap().to_vec();
@@ -43,7 +43,7 @@ async fn swapped_crls_load_by_themselves_and_an_older_one_never_does() {
     bring_up(&cluster).await;
     until_status(&desk, 0, "3 of 3 voters are ready, and 1 more may fail").await;
     let caller =
-        client(&cluster, &ca, &Holder { serial: Some(7), ..Holder::client("search", "GB", "met", "desk") }, "seven");
+        client(&cluster, &ca, &Holder { serial: Some(7), ..cluster.caller_holder("search").unwrap() }, "seven");
     search(&caller).await.unwrap();
 
     swap(1, "both");

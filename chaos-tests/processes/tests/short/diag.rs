@@ -26,11 +26,12 @@ fn unpack(desk: &Desk) -> BTreeMap<String, String> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn diag_packs_every_reachable_node_and_no_personal_data() {
     let cluster = three().nodes(2).write().unwrap();
-    let rules = Some(vec![IdentityRule { subject: vec!["CN=Named Person".into()], ..IdentityRule::default() }]);
     let node = cluster.node(1).unwrap();
     node.configure(|config| {
-        config.tls.cluster_identities = rules.clone();
-        config.tls.client_cas[0].identities = rules.clone();
+        for rules in [&mut config.tls.cluster_identities, &mut config.tls.client_cas[0].identities] {
+            let rules = rules.as_mut().unwrap();
+            rules.push(IdentityRule { subject: vec!["CN=Named Person".into()], ..rules.last().unwrap().clone() });
+        }
     })
     .unwrap();
     cluster.start_all().unwrap();

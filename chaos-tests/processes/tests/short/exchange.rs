@@ -77,7 +77,11 @@ async fn alerts_and_hits_cross_in_both_directions_and_outlast_the_leaders() {
 async fn a_node_that_is_set_up_for_another_country_does_not_serve() {
     let nl = states::netherlands().nodes(1).start().await.unwrap();
     let node = nl.node(1).unwrap();
-    node.configure(|config| config.tls.client_cas[0].countries = vec!["BE".into()]).unwrap();
+    std::fs::write(
+        node.config_path(),
+        std::fs::read_to_string(node.config_path()).unwrap().replace("\"NL\"", "\"BE\""),
+    )
+    .unwrap();
     node.restart().unwrap();
     node.wait_for_log("the cluster was formed for NL, but this node is set up for BE").await.unwrap();
     wait_until("the check", LIMIT, || async {

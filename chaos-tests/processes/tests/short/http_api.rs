@@ -127,11 +127,11 @@ async fn the_http_port_checks_certificates_logs_no_personal_data_and_stops_with_
 
     let query = json!({"query": {"person": {"names": ["Quillfeather"]}}});
     let issue = |ca: &DevCa, name: &str| {
-        let holder = Holder { serial: Some(7), ..Holder::client("search", "GB", "border-force", name) };
+        let holder = Holder { serial: Some(7), ..cluster.caller_holder("search").unwrap() };
         ca.issue(&holder).unwrap().write(&cluster.directory().join("tls"), name).unwrap();
     };
-    issue(&DevCa::new("uk-clients").unwrap(), "untrusted");
-    issue(&DevCa::open_or_create(&cluster.directory().join("ca"), "uk-clients").unwrap(), "gate");
+    issue(&DevCa::new("cluster").unwrap(), "untrusted");
+    issue(&cluster.ca().unwrap(), "gate");
     let is_refused = |name: &str| {
         let output = curl(&cluster, name, &[], "/v1/search", query.clone());
         !output.status.success() && output.stdout.is_empty()

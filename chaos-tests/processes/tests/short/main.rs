@@ -2,11 +2,13 @@
 //!
 //! A test here needs no root and takes seconds. Any other belongs in `chaos-tests/long`.
 
+mod added_callers;
 mod audit;
 mod backup;
 mod damaged_log;
 mod diag;
 mod entry_points;
+mod every_role;
 mod exchange;
 mod fixtures;
 mod formation;

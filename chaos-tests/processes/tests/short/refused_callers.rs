@@ -7,7 +7,7 @@ use alert_cluster_config::{
     dev_ca::{DevCa, Holder},
     identity::{Subject, roles},
 };
-use alert_harness::process::{LocalCluster, NodeProcess, wait_until};
+use alert_harness::process::{ClusterBuilder, LocalCluster, NodeProcess, wait_until};
 use alert_proto::v1 as pb;
 use alert_synth::known;
 use rustls_pki_types::{CertificateDer, pem::PemObject};
@@ -17,14 +17,14 @@ use crate::stage::{bureau, searcher};
 /// Nobody of these gets an answer, so none needs long.
 const PATIENCE: Duration = Duration::from_secs(2);
 
-/// One node, formed, whose further nodes would be of another cluster.
-async fn one() -> LocalCluster {
+/// One node, whose further nodes would be of another cluster.
+fn one() -> ClusterBuilder {
     let other = |config: &mut alert_cluster_config::NodeConfig| {
         if config.node.id > 1 {
             config.node.cluster_id = "elsewhere".to_owned();
         }
     };
-    LocalCluster::builder().nodes(1).partners(&["FR", "NO"]).configure(other).start().await.unwrap()
+    LocalCluster::builder().nodes(1).partners(&["FR", "NO"]).configure(other)
 }
 
 /// A client with a certificate for `holder` from `authority`, at one port of the node.
@@ -56,8 +56,8 @@ async fn is_refused(node: &NodeProcess, client: &AlertClient, sentence: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn certificates_open_only_what_their_authority_may_vouch_for() {
-    let cluster = one().await;
+async fn development_certificates_open_only_what_their_authority_may_vouch_for() {
+    let cluster = one().development().start().await.unwrap();
     let node = cluster.node(1).unwrap();
     let config = node.config().unwrap();
     let (clients, nodes) = (config.client_address(), config.raft_address());
@@ -115,12 +115,10 @@ async fn search_until_multiplexed(node: &NodeProcess, client: &AlertClient) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_certificate_that_is_denied_loses_the_connection_that_it_has() {
-    let cluster = one().await;
+    let cluster = one().start().await.unwrap();
     let node = cluster.node(1).unwrap();
-    let uk = DevCa::open_or_create(&cluster.directory().join("ca"), "uk-clients").unwrap();
     let port = node.client_address().unwrap();
-    let holder = Holder::client(roles::SEARCH, "GB", "border-force", "gate-7");
-    let client = impostor(&cluster, &uk, &holder, &port);
+    let client = impostor(&cluster, &cluster.ca().unwrap(), &cluster.caller_holder("search").unwrap(), &port);
     let no_hit = || pb::SearchRequest { query: Some(known::no_hit()), ..Default::default() };
     search_until_multiplexed(&node, &client).await;
     let other = at(&searcher(&cluster), &port);
@@ -137,7 +135,7 @@ async fn a_certificate_that_is_denied_loses_the_connection_that_it_has() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn another_token_key_counts_from_a_reload_on() {
-    let cluster = one().await;
+    let cluster = one().start().await.unwrap();
     let node = cluster.node(1).unwrap();
     let client = searcher(&cluster).with_read_level(pb::ReadLevel::Session);
     let search = async || client.search(pb::SearchRequest { query: Some(known::no_hit()), ..Default::default() }).await;
@@ -153,7 +151,7 @@ async fn another_token_key_counts_from_a_reload_on() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_operator_reads_no_alert_and_another_cluster_gets_no_answer() {
-    let cluster = one().await;
+    let cluster = one().start().await.unwrap();
     let port = cluster.node(1).unwrap().client_address().unwrap();
     let written = alert_harness::traffic::create(&bureau(&cluster), known::numbered("refused", 1)).await.unwrap();
 

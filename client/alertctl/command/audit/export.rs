@@ -46,7 +46,7 @@ impl Export {
     /// An archive that fails does not stop the others.
     pub async fn run(&self, output: Output) -> Result<Exit, Failure> {
         Store::check(&self.to, &self.stored.s3.options())?;
-        if !self.to.starts_with("s3://") {
+        if !self.to.contains("://") {
             DirBuilder::new()
                 .recursive(true)
                 .mode(0o700)

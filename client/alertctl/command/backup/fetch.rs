@@ -24,7 +24,7 @@ use crate::{
 
 #[derive(clap::Args)]
 pub struct Fetch {
-    /// A directory or s3://BUCKET/PREFIX.
+    /// A directory, s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX?OPTIONS.
     store: String,
     /// A file with an age secret key. May be repeated.
     #[arg(long, value_name = "FILE", required = true)]

@@ -41,12 +41,17 @@ pub async fn list(output: Output, location: &str, s3: &S3Options) -> Result<Exit
     if let Some(newest) = catalogue.backups.last().filter(|_| problems.is_empty()) {
         problems.extend(store.position(newest.epoch).await.err().map(|error| error.to_string()));
         let plan = store.plan(newest, positions.get(&newest.epoch)).await?;
-        problems.extend((plan.reach < plan.shipped).then(|| hole(plan.reach)));
-        let lost_ms = (jiff::Timestamp::now().as_millisecond() as u64).saturating_sub(plan.complete_ms);
+        let reach = store.readable_log(newest.epoch, newest.log_index).await?;
+        problems.extend((reach < plan.shipped).then(|| hole(reach)));
+        let complete_ms = if reach < plan.shipped { newest.complete_ms() } else { plan.complete_ms };
+        let lost_ms = (jiff::Timestamp::now().as_millisecond() as u64).saturating_sub(complete_ms);
         if store.holds(newest).await? {
-            restorable = Some((iso_text(plan.complete_ms), lost_ms.div_ceil(1000)));
+            restorable = Some((iso_text(complete_ms), lost_ms.div_ceil(1000)));
         } else {
-            problems.push(format!("backup {} lacks pieces; check the store's expiry rules", newest.id));
+            problems.push(format!(
+                "backup {} lacks pieces, or they are in cold storage; check the store's lifecycle rules",
+                newest.id
+            ));
         }
     }
     let row = |index: &Index| {
@@ -70,7 +75,7 @@ pub async fn list(output: Output, location: &str, s3: &S3Options) -> Result<Exit
 }
 
 fn hole(index: u64) -> String {
-    format!("the shipped log is missing or corrupt after entry {index}")
+    format!("the shipped log is missing or corrupt after entry {index}, or is in cold storage")
 }
 
 pub async fn verify(

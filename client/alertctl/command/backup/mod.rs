@@ -21,7 +21,7 @@ use crate::{
 pub struct Backup {
     #[command(subcommand)]
     verb: Option<Verb>,
-    /// Take a backup into this store: a directory or s3://BUCKET/PREFIX. Expired backups there are deleted.
+    /// Take a backup into this store: a directory, s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX?OPTIONS. Expired backups there are deleted.
     #[arg(long, value_name = "STORE", required = true)]
     to: Option<String>,
     #[command(flatten)]
@@ -32,12 +32,12 @@ pub struct Backup {
 enum Verb {
     /// List the backups in a store, oldest first.
     List {
-        /// A directory or s3://BUCKET/PREFIX.
+        /// A directory, s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX?OPTIONS.
         store: String,
     },
     /// Read a whole backup and check its checksums.
     Verify {
-        /// A directory or s3://BUCKET/PREFIX.
+        /// A directory, s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX?OPTIONS.
         store: String,
         /// The id of the backup; default: the newest.
         #[arg(long, value_name = "ID")]
@@ -68,7 +68,7 @@ pub struct S3 {
     /// A file that sets aws_access_key_id and aws_secret_access_key.
     #[arg(long, global = true, env = "ALERTCTL_S3_CREDENTIALS_FILE", value_name = "FILE")]
     s3_credentials_file: Option<PathBuf>,
-    /// Take credentials from the cloud's instance metadata service instead of a file.
+    /// Use the pod's identity, or else the machine's, instead of a file.
     #[arg(long, global = true)]
     s3_instance_credentials: bool,
     /// The CAs of the S3 service (PEM); default: those of the operating system.
@@ -110,7 +110,7 @@ impl From<Error> for Failure {
             Error::Invalid(_) => Exit::Usage,
             Error::NotFound(_) => Exit::NotFound,
             Error::Unavailable(_) => Exit::Unavailable,
-            Error::Corrupt(_) | Error::Io(_) => Exit::Failed,
+            Error::Corrupt(_) | Error::Cold(_) | Error::Io(_) => Exit::Failed,
         };
         Self { exit, message: error.to_string() }
     }

@@ -85,7 +85,7 @@ pub async fn run(app: &App, arguments: Import) -> Result<Exit, Failure> {
     let mut settings = reader::Settings {
         checkpoint: Default::default(),
         layout: arguments.tables.layout.clone().unwrap_or_default(),
-        tables: arguments.tables.options(&app.config),
+        tables: arguments.tables.options(app).await?,
         last_wins: arguments.last_wins,
         stops_early: !arguments.keep_going,
     };

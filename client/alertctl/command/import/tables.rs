@@ -1,13 +1,10 @@
 //! The options of `import` for CSV and workbooks.
 
 use alert_base::time::civil_date;
-use alert_client::{
-    ClientConfig,
-    rustls::pki_types::{CertificateDer, pem::PemObject},
-};
-use alert_cluster_config::{identity::Subject, plaintext::DEFAULT_CLIENT};
 use alert_formats::alerts::{Column, Options};
 use clap::Args;
+
+use crate::{App, exit::Failure};
 
 #[derive(Args)]
 #[command(next_help_heading = "CSV and Excel")]
@@ -43,20 +40,11 @@ fn renamed(text: &str) -> Result<(String, Column), String> {
 }
 
 impl Tables {
-    pub fn options(self, config: &ClientConfig) -> Options {
+    pub async fn options(self, app: &App) -> Result<Options, Failure> {
         let Self { defaults, renamed, ignored, sheets, layout, .. } = self;
         let defaults = [layout.unwrap_or_default().defaults(), defaults].concat();
         let today = civil_date(jiff::Timestamp::now().as_millisecond().try_into().unwrap_or_default());
-        Options { defaults, renamed, ignored, sheets, owner: caller(config), today }
+        let owner = app.identity().await?.map(|it| (it.country, it.authority));
+        Ok(Options { defaults, renamed, ignored, sheets, owner, today })
     }
-}
-
-/// The caller's country and authority, as the cluster will see them.
-fn caller(config: &ClientConfig) -> Option<(String, String)> {
-    if config.tls.plaintext {
-        let mut parts = config.tls.plaintext_as.as_deref().unwrap_or(DEFAULT_CLIENT).split('/').map(str::to_owned);
-        return parts.next().zip(parts.next());
-    }
-    let subject = Subject::of(&CertificateDer::from_pem_file(config.tls.certificate.as_ref()?).ok()?).ok()?;
-    Some((subject.country, subject.authority))
 }

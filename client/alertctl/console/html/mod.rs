@@ -39,7 +39,7 @@ pub fn frame(console: &Console<'_>, page: &Page) -> Markup {
                     span {
                         (one_line(&console.app.client.defaults().officer_ref))
                         @if console.app.has_officer_token { " · with an officer's token" }
-                        @if let Some(caller) = &console.caller { " · " (caller.authority) " · role: " (caller.role) }
+                        @if let Some(caller) = console.caller() { " · " (caller.authority) " · role: " (caller.role) }
                     }
                 } }
                 nav aria-label="Sections" { div.width {

@@ -40,7 +40,7 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
     if form.get("key").is_empty() {
         form.set("key", Uuid::now_v7().to_string());
     }
-    let mut may_answer = console.caller.as_ref().is_none_or(|caller| caller.role == BUREAU);
+    let mut may_answer = console.caller().is_none_or(|caller| caller.role == BUREAU);
     let shown = match client.hit(pb::GetHitRequest { hit_id: form.text("hit"), ..Default::default() }).await {
         Ok(response) => {
             let hit = response.hit.unwrap_or_default();

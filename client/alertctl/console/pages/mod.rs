@@ -46,7 +46,7 @@ static SECTIONS: [Section; 9] = [
 
 /// The entries for the caller's role, or all if the role is not known.
 pub fn menu(console: &Console<'_>) -> impl Iterator<Item = &'static Section> {
-    let role = console.caller.as_ref().map(|caller| caller.role.as_str());
+    let role = console.caller().map(|caller| caller.role.as_str());
     SECTIONS.iter().filter(move |section| role.is_none_or(|role| section.roles.contains(&role)))
 }
 

@@ -12,11 +12,11 @@ use rustls_pki_types::CertificateDer;
 use x509_parser::certificate::X509Certificate;
 
 use super::{
-    Crl, CrlVersions, NameAndKey, Revocations, descendants, has_issued,
+    Crl, NameAndKey, Revocations, descendants, has_issued,
     history::{History, Record},
     is_listed, name_and_key, parse, serial_of, signers,
 };
-use crate::identity::crl_order::{self, keep_later_crls};
+use crate::identity::crl_order::{self, Version, Versions, keep_later};
 
 /// The cluster CA or a client CA.
 pub(crate) struct TrustEntry<'a> {
@@ -64,34 +64,31 @@ impl TrustEntry<'_> {
     fn records(&self) -> Vec<Record> {
         let Revocations { crls, intermediates, .. } = self.revocations;
         let cas = signers(self.roots, intermediates).into_iter().filter(|it| !crls.is_empty() && !has_issued(it, it));
-        let cas = cas.map(|it| History::record_intermediate(it.as_raw(), &[]));
-        crls.iter().flat_map(|it| History::record_crl(it, self.owners)).chain(cas).collect()
+        let cas = cas.filter_map(|it| Record::of_ca(it.as_raw(), &[]));
+        crls.iter().flat_map(|it| Record::of_crl(it, self.owners)).chain(cas).collect()
     }
 
     /// Compares its owner's CRLs with that owner's earlier ones, and with the versions in `required`.
-    fn set_back(&self, all: &[Self], history: History<'_>, mut required: CrlVersions) -> Option<String> {
+    fn set_back(&self, all: &[Self], history: &History, mut required: Versions) -> Option<String> {
         let keys = BTreeSet::from_iter(self.parsed_roots().map(|it| it.public_key().raw.to_vec()));
         let is_own =
             |crl: &Crl| keys.contains(&crl.signer.1) || self.revocations.crls.iter().any(|it| it.signer == crl.signer);
         let crls = all.iter().filter(|it| self.has_owner_of(it)).flat_map(|it| &it.revocations.crls);
-        let mut loaded = CrlVersions::new();
-        keep_later_crls(&mut loaded, crls.filter(|it| is_own(it)).map(|it| (it.scope.clone(), it.version.clone())));
-        keep_later_crls(&mut required, self.owners.iter().flat_map(|it| history.versions_of(it)));
+        let mut loaded = Versions::new();
+        keep_later(&mut loaded, crls.filter(|it| is_own(it)).map(|it| (it.scope.clone(), it.version.clone())));
+        keep_later(&mut required, self.owners.iter().flat_map(|it| history.versions(Some(it))));
         crl_order::check(&loaded, &required, &keys).err()
     }
 }
 
-fn has_version(crls: &[Arc<Crl>], scope: &str, version: &str) -> bool {
-    crls.iter().any(|it| it.scope == scope && !crl_order::is_earlier(&it.version, version))
+fn has_version(crls: &[Arc<Crl>], scope: &str, version: &Version) -> bool {
+    crls.iter().any(|it| it.scope == scope && !it.version.is_before(version))
 }
 
 /// Leaves out an entry's CRLs of a scope if a later one is known, because that may release a hold.
 fn latest_in_files(entries: &[TrustEntry<'_>], stored: &[Arc<Crl>]) -> Vec<Arc<Crl>> {
-    let (files, mut latest) = (entries.iter().map(|it| &it.revocations.crls), CrlVersions::new());
-    keep_later_crls(
-        &mut latest,
-        files.clone().flatten().chain(stored).map(|it| (it.scope.clone(), it.version.clone())),
-    );
+    let (files, mut latest) = (entries.iter().map(|it| &it.revocations.crls), Versions::new());
+    keep_later(&mut latest, files.clone().flatten().chain(stored).map(|it| (it.scope.clone(), it.version.clone())));
     files.flat_map(|crls| crls.iter().filter(|it| has_version(crls, &it.scope, &latest[&it.scope]))).cloned().collect()
 }
 
@@ -102,21 +99,22 @@ pub(crate) fn is_above(upper: &CertificateDer<'_>, lower: &CertificateDer<'_>) -
 }
 
 /// Returns the revocations in force for each of `entries`. `denied` is the deny list for all CAs.
-pub(crate) fn combine(entries: &[TrustEntry<'_>], history: History<'_>, denied: &[String]) -> Vec<Combined> {
+pub(crate) fn combine(entries: &[TrustEntry<'_>], history: &History, denied: &[String]) -> Vec<Combined> {
     let files = entries.iter().flat_map(|it| it.roots.iter().chain(&it.revocations.intermediates));
-    let distinct: HashSet<_> = files.cloned().chain(history.intermediates()).collect();
+    let distinct: HashSet<_> = files.cloned().chain(history.cas().map(|it| it.0.clone())).collect();
     let cas = Vec::from_iter(distinct.iter().filter_map(|it| parse(it).ok()));
 
-    let mut kept = Vec::from_iter(history.crls().map(Arc::new));
+    let mut kept = Vec::from_iter(history.crls());
     let loaded = latest_in_files(entries, &kept);
     kept.retain(|it| !has_version(&loaded, &it.scope, &it.version));
     let all = [&loaded[..], &kept].concat();
     // Release 0.3.0 stored neither the owner of a CRL nor its content.
-    let required = CrlVersions::from_iter(history.versions().filter(|it| !has_version(&all, &it.0, &it.1)));
+    let required =
+        Versions::from_iter(history.versions(None).into_iter().filter(|it| !has_version(&all, &it.0, &it.1)));
     // A CA can change the scopes of its CRLs. A hold that then disappears is either released or in a missing partition.
     let is_lost = |crl: &Crl| {
         let current = Vec::from_iter(loaded.iter().filter(|it| it.signer == crl.signer));
-        current.iter().all(|it| crl_order::is_issued_before(&it.version, &crl.version))
+        current.iter().all(|it| it.version.is_issued_before(&crl.version))
             || crl.held.iter().any(|serial| current.iter().all(|it| !it.serials.contains(serial)))
             || entries.iter().flat_map(|it| &it.revocations.crls).any(|it| it.scope == crl.scope)
     };
@@ -152,7 +150,7 @@ pub(crate) fn combine(entries: &[TrustEntry<'_>], history: History<'_>, denied: 
 fn revoke_roots(
     entries: &[TrustEntry<'_>],
     subordinates: &[BTreeMap<NameAndKey, bool>],
-    history: History<'_>,
+    history: &History,
     results: &mut [Combined],
 ) {
     for (entry, result) in entries.iter().zip(results) {

@@ -1,120 +1,171 @@
-//! The stored history of a node's trust files, so that a lost or bad file readmits nobody.
-//!
-//! Two histories merge by keeping the later value of each key. Capital words are in Base64, except for the owner,
-//! and for the scope of the first row, which is the only row that release 0.3.0 wrote.
-//!
-//! | Key | Value |
-//! |---|---|
-//! | `SCOPE` | the version of the latest CRL |
-//! | `crl SCOPE NAME KEY` | that version, the revoked serial numbers, and those on hold if there are any |
-//! | `supplied OWNER SCOPE` | the version of the latest CRL in that owner's files |
-//! | `intermediate CERTIFICATE` | the countries of a partner whose file held it, or empty |
-//! | `revoked CERTIFICATE` | a change count, and whether another entry revokes that trusted CA |
-//! | `partner ENTRY` | a change count, and the CA certificates that were last in force |
+//! The history of a node's trust files, so that a lost or bad file readmits nobody. `stored` has its format.
 
-use data_encoding::BASE64;
+use std::{collections::BTreeMap, sync::Arc};
+
 use rustls_pki_types::CertificateDer;
 
-use super::{Crl, CrlVersions};
+use super::{Crl, NameAndKey, parse};
+use crate::identity::crl_order::{Version, Versions};
 
-/// A key and its value.
-pub(crate) type Record = (String, String);
+type Certificate = CertificateDer<'static>;
 
-/// Reads the records, and makes new ones.
-#[derive(Clone, Copy)]
-pub(crate) struct History<'a>(pub &'a CrlVersions);
-
-fn encode(parts: &[impl AsRef<[u8]>]) -> String {
-    Vec::from_iter(parts.iter().map(|it| BASE64.encode(it.as_ref()))).join(" ")
+/// One fact of the history.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Record {
+    /// The version of the latest CRL of a scope. Release 0.3.0 stored nothing else.
+    Latest { scope: String, version: Version },
+    /// The content of that CRL.
+    Crl(Arc<Crl>),
+    /// The version of the latest CRL in one owner's files.
+    Supplied { owner: String, scope: String, version: Version },
+    /// A CA that was in a file, with the countries of a partner whose CA file that was.
+    Ca { certificate: Certificate, countries: Vec<String> },
+    /// Whether another entry revokes this trusted CA. `change` counts the changes, here and below.
+    Revoked { ca: Certificate, change: u64, is_revoked: bool },
+    /// The CAs that were last in force for a partner's entry.
+    Partner { entry: String, change: u64, cas: Vec<Certificate> },
 }
 
-fn decode(text: &str) -> Vec<Vec<u8>> {
-    text.split_whitespace().filter_map(|it| BASE64.decode(it.as_bytes()).ok()).collect()
+/// What a record is about. The history keeps one record of each.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+enum Topic {
+    Latest(String),
+    Crl(String, NameAndKey),
+    Supplied { owner: String, scope: String },
+    Ca(Vec<u8>),
+    Revoked(Vec<u8>),
+    Partner(String),
 }
 
-impl<'a> History<'a> {
-    fn with_prefix(self, prefix: String) -> impl Iterator<Item = (Vec<Vec<u8>>, &'a String)> {
-        self.0.iter().filter_map(move |(key, value)| Some((decode(key.strip_prefix(&prefix)?), value)))
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct History(BTreeMap<Topic, Record>);
+
+impl Record {
+    fn topic(&self) -> Topic {
+        match self {
+            Self::Latest { scope, .. } => Topic::Latest(scope.clone()),
+            Self::Crl(crl) => Topic::Crl(crl.scope.clone(), crl.signer.clone()),
+            Self::Supplied { owner, scope, .. } => Topic::Supplied { owner: owner.clone(), scope: scope.clone() },
+            Self::Ca { certificate, .. } => Topic::Ca(certificate.to_vec()),
+            Self::Revoked { ca, .. } => Topic::Revoked(ca.to_vec()),
+            Self::Partner { entry, .. } => Topic::Partner(entry.clone()),
+        }
     }
 
-    fn state(self, key: &str) -> (u64, &'a str) {
-        let (count, state) = self.0.get(key).and_then(|it| it.split_once(' ')).unwrap_or_default();
-        (count.parse().unwrap_or_default(), state)
+    /// `other` has the same topic.
+    fn is_before(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Latest { version: own, .. }, Self::Latest { version, .. })
+            | (Self::Supplied { version: own, .. }, Self::Supplied { version, .. }) => own.is_before(version),
+            (Self::Crl(own), Self::Crl(other)) => own.version.is_before(&other.version),
+            (Self::Ca { countries: own, .. }, Self::Ca { countries, .. }) => own < countries,
+            // Two entries with the same CA can disagree, and the revocation then wins.
+            (Self::Revoked { change: own, is_revoked: was, .. }, Self::Revoked { change, is_revoked, .. }) => {
+                (own, was) < (change, is_revoked)
+            }
+            (Self::Partner { change: own, .. }, Self::Partner { change, .. }) => own < change,
+            _ => false,
+        }
     }
 
-    fn change(self, key: String, state: &str) -> Option<Record> {
-        let (count, before) = self.state(&key);
-        (state != before).then(|| (key, format!("{:020} {state}", count + 1)))
+    /// The records of a CRL that is in the files of `owners`.
+    pub(super) fn of_crl(crl: &Arc<Crl>, owners: &[String]) -> Vec<Self> {
+        let (scope, version) = (crl.scope.clone(), crl.version.clone());
+        let supplied =
+            |owner: &String| Self::Supplied { owner: owner.clone(), scope: scope.clone(), version: version.clone() };
+        let mut records = Vec::from_iter(owners.iter().map(supplied));
+        records.extend([Self::Latest { scope, version }, Self::Crl(crl.clone())]);
+        records
+    }
+
+    /// `None` for a certificate that could not be read back.
+    pub fn of_ca(ca: &[u8], countries: &[String]) -> Option<Self> {
+        let certificate = Certificate::from(ca.to_vec());
+        parse(&certificate).is_ok().then(|| Self::Ca { certificate, countries: countries.into() })
+    }
+}
+
+/// Keeps the later record of each topic.
+impl Extend<Record> for History {
+    fn extend<T: IntoIterator<Item = Record>>(&mut self, records: T) {
+        for record in records {
+            let topic = record.topic();
+            if self.0.get(&topic).is_none_or(|known| known.is_before(&record)) {
+                self.0.insert(topic, record);
+            }
+        }
+    }
+}
+
+impl History {
+    pub fn records(&self) -> impl Iterator<Item = &Record> {
+        self.0.values()
     }
 
     /// The latest CRL of each scope.
-    pub(super) fn crls(self) -> impl Iterator<Item = Crl> {
-        self.with_prefix("crl ".into()).filter_map(|(parts, value)| {
-            let ([scope, name, key], (version, serials)) = (parts.try_into().ok()?, value.split_once(" serials ")?);
-            let (serials, held) = serials.split_once(" held ").unwrap_or((serials, ""));
-            let [serials, held] = [serials, held].map(|it| it.split_terminator(',').map(Into::into).collect());
-            Some(Crl {
-                signer: (name, key),
-                scope: String::from_utf8(scope).ok()?,
-                version: version.into(),
-                serials,
-                held,
-            })
+    pub(super) fn crls(&self) -> impl Iterator<Item = Arc<Crl>> {
+        self.records().filter_map(|it| if let Record::Crl(crl) = it { Some(crl.clone()) } else { None })
+    }
+
+    /// The latest version of each scope: in the files of one owner, or in all.
+    pub(super) fn versions(&self, of_owner: Option<&String>) -> Versions {
+        let version = |record: &Record| match record {
+            Record::Latest { scope, version } if of_owner.is_none() => Some((scope.clone(), version.clone())),
+            Record::Supplied { owner, scope, version } if of_owner == Some(owner) => {
+                Some((scope.clone(), version.clone()))
+            }
+            _ => None,
+        };
+        self.records().filter_map(version).collect()
+    }
+
+    /// The CAs that were in a file. Those of a partner's CA file have its countries.
+    pub fn cas(&self) -> impl Iterator<Item = (&Certificate, &[String])> {
+        self.records().filter_map(|it| match it {
+            Record::Ca { certificate, countries } => Some((certificate, &countries[..])),
+            _ => None,
         })
     }
 
-    /// The latest version of each scope.
-    pub(super) fn versions(self) -> impl Iterator<Item = Record> {
-        self.0.iter().filter(|it| it.0.contains('#')).map(|(scope, version)| (scope.clone(), version.clone()))
+    /// The number of changes, and the state.
+    fn revocation(&self, ca: &[u8]) -> (u64, bool) {
+        match self.0.get(&Topic::Revoked(ca.into())) {
+            Some(Record::Revoked { change, is_revoked, .. }) => (*change, *is_revoked),
+            _ => (0, false),
+        }
     }
 
-    /// The latest version of each scope in the files of `owner`.
-    pub(super) fn versions_of(self, owner: &str) -> impl Iterator<Item = Record> {
-        self.with_prefix(format!("supplied {owner} "))
-            .filter_map(|(scope, version)| Some((String::from_utf8(scope.concat()).ok()?, version.clone())))
+    pub(super) fn is_revoked(&self, ca: &[u8]) -> bool {
+        self.revocation(ca).1
     }
 
-    pub(super) fn record_crl(crl: &Crl, owners: &[String]) -> impl Iterator<Item = Record> {
-        let Crl { signer: (name, key), scope, version, serials, held } = crl;
-        let [serials, held] = [serials, held].map(|it| Vec::from_iter(it.iter().map(String::as_str)).join(","));
-        let serials = if held.is_empty() { serials } else { format!("{serials} held {held}") };
-        let content =
-            (format!("crl {}", encode(&[scope.as_bytes(), name, key])), format!("{version} serials {serials}"));
-        let supplied = owners.iter().map(move |owner| format!("supplied {owner} {}", encode(&[scope])));
-        supplied.chain([scope.clone()]).map(|key| (key, version.clone())).chain([content])
+    /// `None` if the history says so already.
+    pub(super) fn record_revoked(&self, ca: &[u8], is_revoked: bool) -> Option<Record> {
+        let (changes, was_revoked) = self.revocation(ca);
+        (is_revoked != was_revoked).then(|| Record::Revoked { ca: ca.to_vec().into(), change: changes + 1, is_revoked })
     }
 
-    pub(super) fn intermediates(self) -> impl Iterator<Item = CertificateDer<'static>> {
-        self.with_prefix("intermediate ".into()).flat_map(|it| it.0).map(Into::into)
+    /// The ids of the partners' entries.
+    pub fn partners(&self) -> impl Iterator<Item = &String> {
+        self.records().filter_map(|it| if let Record::Partner { entry, .. } = it { Some(entry) } else { None })
     }
 
-    /// The CAs that were in a partner's file, with its countries.
-    pub fn owned_cas(self) -> impl Iterator<Item = (CertificateDer<'static>, Vec<String>)> {
-        let owned = self.with_prefix("intermediate ".into()).filter(|it| !it.1.is_empty());
-        owned.map(|(ca, countries)| (ca.concat().into(), countries.split(',').map(Into::into).collect()))
+    /// The number of changes, and the CAs.
+    fn partner(&self, entry: &str) -> (u64, &[Certificate]) {
+        match self.0.get(&Topic::Partner(entry.into())) {
+            Some(Record::Partner { change, cas, .. }) => (*change, cas),
+            _ => (0, &[]),
+        }
     }
 
-    pub fn record_intermediate(ca: &[u8], countries: &[String]) -> Record {
-        (format!("intermediate {}", encode(&[ca])), countries.join(","))
+    pub fn partner_cas(&self, entry: &str) -> Vec<Certificate> {
+        self.partner(entry).1.into()
     }
 
-    pub(super) fn is_revoked(self, ca: &[u8]) -> bool {
-        !self.state(&format!("revoked {}", encode(&[ca]))).1.is_empty()
-    }
-
-    pub(super) fn record_revoked(self, ca: &[u8], is_revoked: bool) -> Option<Record> {
-        self.change(format!("revoked {}", encode(&[ca])), if is_revoked { "yes" } else { "" })
-    }
-
-    pub fn partners(self) -> impl Iterator<Item = String> {
-        self.with_prefix("partner ".into()).filter_map(|it| String::from_utf8(it.0.concat()).ok())
-    }
-
-    pub fn partner_cas(self, entry: &str) -> Vec<CertificateDer<'static>> {
-        decode(self.state(&format!("partner {}", encode(&[entry]))).1).into_iter().map(Into::into).collect()
-    }
-
-    pub fn record_partner_cas(self, entry: &str, cas: &[CertificateDer<'_>]) -> Option<Record> {
-        self.change(format!("partner {}", encode(&[entry])), &encode(cas))
+    /// `None` if the history says so already.
+    pub fn record_partner_cas(&self, entry: &str, mut cas: Vec<Certificate>) -> Option<Record> {
+        cas.retain(|it| parse(it).is_ok());
+        let (changes, known) = self.partner(entry);
+        (cas != known).then(|| Record::Partner { entry: entry.into(), change: changes + 1, cas })
     }
 }

@@ -17,11 +17,11 @@ impl ClientCas {
 
     /// The records by which a CA is recognised after it has left its partner's file.
     pub(super) fn owner_records(&self) -> Vec<Record> {
-        self.partners_cas().map(|(ca, countries)| History::record_intermediate(ca, countries)).collect()
+        self.partners_cas().filter_map(|(ca, countries)| Record::of_ca(ca, countries)).collect()
     }
 
     /// One sentence for each present or former CA of a partner that has another entry's rights.
-    pub(super) fn find_exposures(&self, cluster: &Ca, history: History<'_>) -> Vec<String> {
+    pub(super) fn find_exposures(&self, cluster: &Ca, history: &History) -> Vec<String> {
         let present = self.partners_cas().filter_map(|(ca, countries)| {
             let upper = self.foreign_entry_above(ca, countries, cluster)?;
             let remedy = match std::ptr::eq(upper, cluster) {
@@ -30,12 +30,12 @@ impl ClientCas {
             };
             Some(describe(&parse_certificate(ca).ok()?, "a CA", countries, upper, remedy))
         });
-        let former = history.owned_cas().filter_map(|(der, countries)| {
-            let upper = self.foreign_entry_above(&der, &countries, cluster)?;
-            let ca = parse_certificate(&der).ok().filter(|it| !self.is_listed(it, cluster))?;
+        let former = history.cas().filter(|it| !it.1.is_empty()).filter_map(|(der, countries)| {
+            let upper = self.foreign_entry_above(der, countries, cluster)?;
+            let ca = parse_certificate(der).ok().filter(|it| !self.is_listed(it, cluster))?;
             let deny = how_to_deny(&ca, upper);
             let remedy = format!("if it belongs to that partner, revoke it or {deny}; if not, give it its own entry");
-            Some(describe(&ca, "a former CA", &countries, upper, &remedy))
+            Some(describe(&ca, "a former CA", countries, upper, &remedy))
         });
         present.chain(former).collect()
     }

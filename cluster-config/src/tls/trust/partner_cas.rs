@@ -34,7 +34,7 @@ pub(super) fn closed_anchor(entry: &ClientCa, cas: &[CertificateDer<'_>]) -> Opt
 
 impl ClientCas {
     /// The partners whose file now holds a CA above their earlier one that another country trusts, with the reason.
-    pub(super) fn partners_widened(&self, history: History<'_>) -> Vec<(&ClientCa, String)> {
+    pub(super) fn partners_widened(&self, history: &History) -> Vec<(&ClientCa, String)> {
         let is_widened = |entry: &ClientCa, ca: &CertificateDer<'_>| {
             let earlier = history.partner_cas(&id_of(entry));
             // An earlier chain file stays accepted.
@@ -52,13 +52,7 @@ impl ClientCas {
     }
 
     /// Records the CAs of the partners in force, and finds those of the dropped ones.
-    pub(super) fn track_partners(
-        &mut self,
-        files: &mut Files,
-        section: &TlsSection,
-        cluster: &Ca,
-        history: History<'_>,
-    ) {
+    pub(super) fn track_partners(&mut self, files: &mut Files, section: &TlsSection, cluster: &Ca, history: &History) {
         let is_free =
             |ca: &CertificateDer<'_>| !self.loaded.iter().map(|it| &it.1).chain([cluster]).any(|it| it.has_key_of(ca));
         for (entry, cas) in &mut self.dropped {
@@ -71,9 +65,9 @@ impl ClientCas {
             }
             // The path may have been mistyped.
             if cas.is_empty() {
-                let former = history.partners().filter(|id| section.client_cas.iter().all(|it| id_of(it) != *id));
+                let former = history.partners().filter(|id| section.client_cas.iter().all(|it| id_of(it) != **id));
                 cas.extend(
-                    former.filter(|id| id.starts_with(&id_prefix(entry))).flat_map(|id| history.partner_cas(&id)),
+                    former.filter(|id| id.starts_with(&id_prefix(entry))).flat_map(|id| history.partner_cas(id)),
                 );
             }
             cas.retain(is_free);
@@ -84,7 +78,7 @@ impl ClientCas {
                 cas.extend(history.partner_cas(&id).into_iter().filter(is_free));
             }
             cas.extend(self.loaded.iter().filter(|it| id_of(&it.0) == id).flat_map(|it| it.1.certificates.clone()));
-            self.records.extend(history.record_partner_cas(&id, &cas));
+            self.records.extend(history.record_partner_cas(&id, cas));
         }
     }
 }

@@ -72,6 +72,14 @@ pub static ROUTES: &[Route] = &[
     Route { path: "/v1/copies/confirm-purge", operation: &op::CONFIRM_COPY_PURGE },
     Route { path: "/v1/rules/get", operation: &op::GET_RULES },
     Route { path: "/v1/sources/list", operation: &op::LIST_SOURCES },
+    Route { path: "/v1/callers/whoami", operation: &op::WHO_AM_I },
+    Route { path: "/v1/callers/list", operation: &op::LIST_CALLERS },
+    Route { path: "/v1/callers/preview", operation: &op::PREVIEW_CALLER },
+    Route { path: "/v1/callers/put", operation: &op::PUT_CALLER },
+    Route { path: "/v1/officer-policy/get", operation: &op::GET_OFFICER_POLICY },
+    Route { path: "/v1/officer-policy/preview", operation: &op::PREVIEW_OFFICER_POLICY },
+    Route { path: "/v1/officer-policy/put", operation: &op::PUT_OFFICER_POLICY },
+    Route { path: "/v1/expiries", operation: &op::LIST_EXPIRIES },
     Route { path: "/v1/status", operation: &op::CLUSTER_STATUS },
 ];
 

@@ -43,6 +43,7 @@ use crate::{
         officer::{Officer, OfficerPolicy},
         operations::{Kind, Operation, RESERVE_QUOTA},
     },
+    services::callers::AccessBackend,
     tokens::TokenSealer,
 };
 
@@ -112,6 +113,7 @@ struct Inner {
     caches: Caches,
     maintenance: MaintenanceSlot,
     officer_policy: OnceLock<Arc<dyn OfficerPolicy>>,
+    access: OnceLock<Arc<dyn AccessBackend>>,
     links_to_sources: Links,
     admission: Admission,
     reservations: Reservations,
@@ -151,6 +153,7 @@ impl Api {
             refusals: Refusals::default(),
             maintenance: MaintenanceSlot::new(),
             officer_policy: OnceLock::new(),
+            access: OnceLock::new(),
             links_to_sources: Links::default(),
             admission,
             stopping: health.stopping(Phase::Calls),
@@ -213,6 +216,11 @@ impl Api {
     #[doc(hidden)]
     pub fn officer_policy(&self) -> &OnceLock<Arc<dyn OfficerPolicy>> {
         &self.inner.officer_policy
+    }
+
+    #[doc(hidden)]
+    pub fn access(&self) -> &OnceLock<Arc<dyn AccessBackend>> {
+        &self.inner.access
     }
 
     /// Calls live sources through `connector` from now on. Until the first call, they are all unreachable.

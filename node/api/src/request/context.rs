@@ -2,6 +2,7 @@
 
 use std::any::Any;
 
+use alert_cluster_config::identity::Example;
 use alert_core::{
     alert::{
         AlertId, Caller, Role,
@@ -264,6 +265,14 @@ public_requests! {
     AccessReportRequest;
     RevokeCertificateRequest;
     ListRevocationsRequest;
+    WhoAmIRequest;
+    ListCallersRequest;
+    PreviewCallerRequest |asked| Self { edit: without_key(&asked.edit), ..asked.clone() };
+    PutCallerRequest |asked| Self { edit: without_key(&asked.edit), ..asked.clone() };
+    GetOfficerPolicyRequest;
+    PreviewOfficerPolicyRequest |asked| Self { remove: asked.remove, ..Self::default() };
+    PutOfficerPolicyRequest;
+    ListExpiriesRequest;
     GetExchangeRequest;
     PutExchangeRulesRequest;
     GetTermsRequest;
@@ -315,6 +324,13 @@ impl PublicRequest for pb::ScopedSearchRequest {
     fn for_audit(&self) -> Option<Vec<u8>> {
         Some(pb::SearchRequest { context: None, ..self.search.clone().unwrap_or_default() }.encode_to_vec())
     }
+}
+
+/// The file of a certificate may also hold its private key.
+fn without_key(edit: &Option<pb::CallerEdit>) -> Option<pb::CallerEdit> {
+    let edit = edit.clone()?;
+    let certificate = Example::read(&edit.certificate).map(|it| it.to_pem()).unwrap_or_default().into();
+    Some(pb::CallerEdit { certificate, ..edit })
 }
 
 /// Of a record only which one it is.

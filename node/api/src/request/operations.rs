@@ -63,6 +63,16 @@ const AUDITOR: &[Role] = &[Role::Auditor];
 const RULE_READERS: &[Role] = &[Role::Policy, Role::Bureau, Role::Search, Role::SearchOpen];
 const SOURCE_READERS: &[Role] = &[Role::Policy, Role::Operator, Role::Bureau, Role::Search, Role::SearchOpen];
 const OPERATOR: &[Role] = &[Role::Operator];
+const CALLERS: &[Role] = &[
+    Role::Operator,
+    Role::Bureau,
+    Role::Search,
+    Role::SearchOpen,
+    Role::Partner,
+    Role::Auditor,
+    Role::Policy,
+    Role::SubjectAccess,
+];
 const COUNTERS: &[Role] = &[Role::Bureau, Role::Policy];
 
 macro_rules! operations {
@@ -195,6 +205,14 @@ operations! {
     ACCEPT_LOSS = "RecoveryService"/"AcceptLoss", "accept-loss", Kind::KeyedWrite, OPERATOR;
     REVOKE_CERTIFICATE = "TrustService"/"Revoke", "revoke-certificate", Kind::Write, OPERATOR;
     LIST_REVOCATIONS = "TrustService"/"List", "list-revocations", BOUNDED, OPERATOR;
+    WHO_AM_I = "CallerService"/"WhoAmI", "who-am-i", BOUNDED, CALLERS;
+    LIST_CALLERS = "CallerService"/"List", "list-callers", LINEARIZABLE, OPERATOR;
+    PREVIEW_CALLER = "CallerService"/"Preview", "preview-caller", LINEARIZABLE, OPERATOR;
+    PUT_CALLER = "CallerService"/"Put", "put-caller", Kind::Write, OPERATOR;
+    GET_OFFICER_POLICY = "CallerService"/"GetOfficerPolicy", "get-officer-policy", LINEARIZABLE, OPERATOR;
+    PREVIEW_OFFICER_POLICY = "CallerService"/"PreviewOfficerPolicy", "preview-officer-policy", LINEARIZABLE, OPERATOR;
+    PUT_OFFICER_POLICY = "CallerService"/"PutOfficerPolicy", "put-officer-policy", Kind::Write, OPERATOR;
+    LIST_EXPIRIES = "CallerService"/"ListExpiries", "list-expiries", BOUNDED, OPERATOR;
     GET_VERSIONS = "UpgradeService"/"GetVersions", "get-versions", BOUNDED, OPERATOR;
     MAY_STOP = "ShutdownService"/"MayStop", "may-stop", BOUNDED, OPERATOR;
     ACCESS_REPORT = "AccessService"/"Report", "access-report", BOUNDED, OPERATOR;
@@ -257,6 +275,11 @@ impl Operation {
             &PREVIEW_UNDO,
             &BEFORE_RUN,
             &HITS_OF_UNDO,
+            &WHO_AM_I,
+            &LIST_CALLERS,
+            &PREVIEW_CALLER,
+            &GET_OFFICER_POLICY,
+            &PREVIEW_OFFICER_POLICY,
         ];
         if !matches!(self.kind, Kind::Read(_)) || self.outlives_agreement() || self.is_one_of(&without_alerts) {
             GapScope::None
@@ -404,7 +427,8 @@ mod tests {
                 "list-recent-hits",
                 "get-hit-deliveries",
                 "register-copy",
-                "confirm-copy-purge"
+                "confirm-copy-purge",
+                "who-am-i"
             ]
         );
     }

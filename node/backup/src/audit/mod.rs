@@ -154,7 +154,8 @@ impl Store {
     /// When an archive was begun, by the store's clock in milliseconds.
     pub async fn audit_log_begun_ms(&self, log: &ArchivedLog) -> Option<u64> {
         let object = log.object(LOG_ID_FILE, log.cover(LOG_ID_FILE).first()?);
-        let found = self.objects.get_opts(&object.into(), Default::default()).await.ok()?;
+        let head = object_store::GetOptions { head: true, ..Default::default() };
+        let found = self.objects.get_opts(&object.into(), head).await.ok()?;
         // Stores round down to seconds.
         (found.meta.last_modified.timestamp_millis() + 1000).try_into().ok()
     }

@@ -6,7 +6,7 @@ use alert_base::audit::first_sequence;
 use serde::{Deserialize, Serialize};
 
 use super::{AUDIT, ArchivedLog, Span};
-use crate::{Error, Recipients, Register, Store, index::is_plain, store::checksum};
+use crate::{Error, Recipients, Register, Safety, Store, index::is_plain, safety::Proof, store::checksum};
 
 /// Plaintext bytes in one object of a closed file.
 const OBJECT_BYTES: usize = 8 << 20;
@@ -40,10 +40,6 @@ pub struct AuditWriter {
     head: Option<AuditHead>,
 }
 
-async fn has_checksum(store: &Store, object: &str, expected: &str) -> Result<bool, Error> {
-    Ok(store.get(object).await?.is_some_and(|bytes| checksum(&bytes) == expected))
-}
-
 impl AuditWriter {
     /// Finds out how much of the log `name` the store already has.
     pub async fn resume(store: &Store, name: &str) -> Result<Self, Error> {
@@ -65,7 +61,7 @@ impl AuditWriter {
             Ok(None) => store.get_json(&format!("{AUDIT}/{}/head.json", self.log.name)).await,
             head => head,
         };
-        if matches!(head, Err(Error::Corrupt(_))) { Ok(None) } else { head }
+        if matches!(head, Err(Error::Corrupt(_) | Error::Cold(_))) { Ok(None) } else { head }
     }
 
     /// `None` for an empty archive, and for one of release 0.2.0.
@@ -140,7 +136,7 @@ impl AuditWriter {
         let mut manifest = Manifest::new();
         for (number, bytes) in bytes.chunks(OBJECT_BYTES).enumerate() {
             let (object, sum) = self.put(store, to, file, start + (number * OBJECT_BYTES) as u64, bytes.into()).await?;
-            if !has_checksum(store, &object, &sum).await? {
+            if store.safety(&object, Proof::Checksum(&sum)).await? != Safety::Safe {
                 self.log.ranges.get_mut(file).and_then(Vec::pop);
                 store.delete(vec![object.clone()]).await?;
                 return Err(Error::Corrupt(format!("{store} did not return {object} as it was written")));
@@ -177,16 +173,24 @@ impl AuditWriter {
 
     /// Reads every object of a closed file. True if all are as they were written.
     pub async fn is_intact(&self, store: &Store, file: &str, span: Span) -> Result<bool, Error> {
+        Ok(self.safety(store, file, span).await? == Safety::Safe)
+    }
+
+    /// Reads the objects of a closed file, up to the first that is not safe.
+    pub async fn safety(&self, store: &Store, file: &str, span: Span) -> Result<Safety, Error> {
         let manifest = match store.get_json::<Manifest>(&self.log.manifest(file, span)).await {
-            Err(Error::Corrupt(_)) => return Ok(false),
-            manifest => manifest?.unwrap_or_default(),
+            Ok(Some(manifest)) if !manifest.is_empty() => manifest,
+            Ok(_) | Err(Error::Corrupt(_)) => return Ok(Safety::Lost),
+            Err(Error::Cold(_)) => return Ok(Safety::Cold),
+            Err(error) => return Err(error),
         };
         for (object, sum) in &manifest {
-            if !has_checksum(store, object, sum).await? {
-                return Ok(false);
+            let found = store.safety(object, Proof::Checksum(sum)).await?;
+            if found != Safety::Safe {
+                return Ok(found);
             }
         }
-        Ok(!manifest.is_empty())
+        Ok(Safety::Safe)
     }
 
     /// Deletes the plain ranges that a larger range or a sealed file has too.

@@ -2,7 +2,7 @@
 //! divided between calls.
 
 use super::{
-    Meta, View, ViewError, Write, approval, audit,
+    Meta, View, ViewError, Write, approval, audit, callers,
     command::{Answer, Batch, Command, Outcome, Proposal, Rejection},
     commands::{hits, links, policy, sources},
     context::{Applied, Context, answered},
@@ -114,6 +114,12 @@ fn execute_without_rules(writer: &mut Writer<'_>, proposal: &Proposal) -> Option
         }
         Command::PutClusterQuota { agreement, per_day } => super::quota::put(writer, agreement, *per_day),
         Command::ReserveQuota { agreement, calls } => super::quota::reserve(writer, agreement, *calls),
+        Command::PutCaller { name, caller, expected_version } => {
+            callers::put_caller(writer, name, caller.clone(), *expected_version)
+        }
+        Command::PutOfficerPolicy { policy, expected_version } => {
+            callers::put_officer_policy(writer, policy.clone(), *expected_version)
+        }
         _ => return None,
     })
 }
@@ -168,6 +174,8 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         | Command::RevokeCertificate { .. }
         | Command::PutClusterQuota { .. }
         | Command::ReserveQuota { .. }
+        | Command::PutCaller { .. }
+        | Command::PutOfficerPolicy { .. }
         | Command::Enable { .. } => unreachable!("done by execute_without_rules"),
         Command::Create { id, alert, as_draft } => step.create(id, alert, as_draft),
         Command::Update { id, expected_version, alert } => step.update(id, expected_version, alert),

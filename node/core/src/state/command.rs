@@ -214,6 +214,10 @@ pub enum Command {
         #[serde(with = "serde_bytes")]
         alert: Vec<u8>,
     },
+    /// Stores an encoded `pb::AddedCaller`, or removes it. Feature version 5.
+    PutCaller { name: String, caller: Option<Vec<u8>>, expected_version: u64 },
+    /// Stores an encoded `pb::OfficerPolicy`, or removes it. Feature version 5.
+    PutOfficerPolicy { policy: Option<Vec<u8>>, expected_version: u64 },
 }
 
 impl Command {

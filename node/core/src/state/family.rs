@@ -338,6 +338,13 @@ pub(super) const DRAFT_CHANGES: &[u8] = b"draft changes/";
 /// In `Rules`: the categories that need two officers; absent = none.
 pub(super) const APPROVAL_RULE: &[u8] = b"approval rule";
 
+/// In `Rules`, before a name: its `pb::AddedCaller`.
+pub(super) const ADDED_CALLERS: &[u8] = b"added callers/";
+/// In `Rules`: `pb::OfficerPolicy`; absent = none.
+pub(super) const OFFICER_POLICY: &[u8] = b"officer policy";
+/// In `Rules`: the number of changes of those two; absent = 0.
+pub(super) const CALLERS_VERSION: &[u8] = b"version of callers";
+
 /// In `Rules`: the change limit; absent = none.
 pub(super) const CHANGE_LIMIT: &[u8] = b"change limit";
 /// In [`Family::Rules`], before the location of a directory store: its id.

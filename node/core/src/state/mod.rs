@@ -11,6 +11,8 @@ mod apply;
 #[doc(hidden)]
 pub mod approval;
 mod audit;
+#[doc(hidden)]
+pub mod callers;
 pub mod catalogue;
 pub mod command;
 mod commands;
@@ -74,9 +76,9 @@ pub use feed::{
 pub use hash_check::{Divergence, HashMark, read_divergence, read_hash_mark};
 pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser_in_force};
 pub use level::{
-    AGREEMENT_DUTIES_LEVEL, APPROVAL_LEVEL, CLUSTER_QUOTA_LEVEL, COMMAND_LEVEL, EXCHANGE_LEVEL, OUTBOX_LEVEL,
-    OWNERS_RECORD_LEVEL, RESTRICTIONS_LEVEL, REVERT_LEVEL, RUNS_LEVEL, SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL,
-    read_command_level,
+    AGREEMENT_DUTIES_LEVEL, APPROVAL_LEVEL, CALLERS_LEVEL, CLUSTER_QUOTA_LEVEL, COMMAND_LEVEL, EXCHANGE_LEVEL,
+    OUTBOX_LEVEL, OWNERS_RECORD_LEVEL, RESTRICTIONS_LEVEL, REVERT_LEVEL, RUNS_LEVEL, SOURCE_GAPS_LEVEL,
+    SOURCE_RECORDS_LEVEL, read_command_level,
 };
 pub use loss::{Loss, has_changed_after, read_loss};
 pub use meta::Meta;

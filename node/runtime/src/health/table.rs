@@ -152,6 +152,10 @@ conditions! {
     ProviderKeysMissing: "sign-in";
     PolicyUnmatched: "officer policy", Warn;
     QuotaLow: "quotas", Warn;
+    BackupsGoCold: "backup retention", Warn;
+    ExpiresSoon: "expiry", Warn;
+    DeltaCrls: "trust", Warn;
+    CallersOutOfBounds: "added callers", Warn;
 }
 
 const _: () = {

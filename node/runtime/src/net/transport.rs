@@ -6,10 +6,10 @@ use alert_cluster_config::{
     NodeConfig,
     identity::{self, Anchors, Identity},
     plaintext,
-    tls::{NodeTls, Reload, TlsError, server_name},
+    tls::{NodeTls, Reload, TlsError, is_distrust, server_name},
 };
 use alert_core::alert::{Caller, Role};
-use rustls_pki_types::CertificateDer;
+use rustls_pki_types::{CertificateDer, UnixTime};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::TcpStream,
@@ -110,6 +110,15 @@ impl Transport {
         }
     }
 
+    /// Replaces the added callers, and closes the connections that lose their identity.
+    #[doc(hidden)]
+    pub fn admit(&self, callers: Vec<identity::AddedCaller>) {
+        if let Some(tls) = self.tls() {
+            tls.added_callers().set(callers);
+            self.check_held(Port::Client);
+        }
+    }
+
     /// Ends the connections of `port`, to other nodes too where it is theirs, whose certificates are no longer good.
     pub(super) fn check_held(&self, port: Port) {
         if let Self::Tls { tls, clients, nodes } = self {
@@ -147,10 +156,14 @@ impl Transport {
                         Port::Http => (&set.http_port, clients),
                         Port::Raft => (&set.raft_port, nodes),
                     };
-                    let remote = stream.peer_addr()?.to_string();
-                    let stream = TlsAcceptor::from(Arc::clone(config)).accept(stream).await?;
+                    let remote = stream.peer_addr()?;
+                    let stream = TlsAcceptor::from(Arc::clone(config)).accept(stream).await.inspect_err(|error| {
+                        if port != Port::Raft && is_distrust(error) {
+                            tls.callers().note_distrust(remote.ip(), UnixTime::now());
+                        }
+                    })?;
                     let chain = owned(stream.get_ref().1.peer_certificates().unwrap_or_default());
-                    held.hold(chain, remote, Box::new(stream), || anchors(tls, port)).map(Some)
+                    held.hold(chain, remote.to_string(), Box::new(stream), || anchors(tls, port)).map(Some)
                 }
             }
         };

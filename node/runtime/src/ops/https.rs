@@ -15,6 +15,11 @@ pub fn install_tls_provider() {
 #[doc(hidden)]
 pub fn read_cas(path: &Path) -> Result<Vec<Certificate>, String> {
     let pem = fs::read(path).map_err(|error| format!("{}: {error}", path.display()))?;
-    let cas = Certificate::from_pem_bundle(&pem).ok().filter(|cas| !cas.is_empty());
-    cas.ok_or_else(|| format!("{} holds no PEM certificate", path.display()))
+    parse_cas(&pem).ok_or_else(|| format!("{} holds no PEM certificate", path.display()))
+}
+
+/// `None` unless there is at least one.
+#[doc(hidden)]
+pub fn parse_cas(pem: &[u8]) -> Option<Vec<Certificate>> {
+    Certificate::from_pem_bundle(pem).ok().filter(|cas| !cas.is_empty())
 }

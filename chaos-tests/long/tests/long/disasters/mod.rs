@@ -1,6 +1,7 @@
 //! Disasters, and the mistakes that operators make in them.
 
 mod archives;
+mod callers;
 mod forks;
 mod going_back;
 mod point_in_time;

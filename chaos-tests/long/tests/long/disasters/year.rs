@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, time::SystemTime};
 
-use alert_cluster_config::dev_ca::{DevCa, Holder};
+use alert_cluster_config::dev_ca::Holder;
 use alert_core::alert::time::iso_text;
 use alert_harness::process::FakeClock;
 use futures::{StreamExt, stream};
@@ -15,20 +15,17 @@ const SEARCHES_PER_NODE_AND_DAY: u64 = 100;
 /// Each day has a new alert that expires after this many days.
 const ALERT_DAYS: u32 = 10;
 
-/// The development certificates last a year.
-fn issue_long_certificates(site: &Site) {
-    let (root, not_after) = (site.cluster.directory(), SystemTime::now() + 1000 * DAY);
-    let issue = |ca, holder: Holder| {
-        let (ca, holder) = (DevCa::open_or_create(&root.join("ca"), ca).unwrap(), Holder { not_after, ..holder });
-        ca.issue(&holder).unwrap().write(&root.join("tls"), &holder.system).unwrap();
+/// The harness's certificates last a year.
+fn issue_long_certificates(Site { cluster, .. }: &Site) {
+    let (ca, not_after) = (cluster.ca().unwrap(), SystemTime::now() + 1000 * DAY);
+    let issue = |name: &str, holder: Holder| {
+        ca.issue(&Holder { not_after, ..holder }).unwrap().write(&cluster.directory().join("tls"), name).unwrap();
     };
     for id in 1..=3 {
-        issue("cluster", Holder::node(id, &format!("node{id}"), "home-office", &[&format!("127.0.0.{id}")]));
+        issue(&format!("node{id}"), cluster.node_holder(id).unwrap());
     }
-    for (ca, role) in
-        [("cluster", "operator"), ("uk-clients", "bureau"), ("uk-clients", "search"), ("uk-clients", "auditor")]
-    {
-        issue(ca, Holder::client(role, "GB", "nca", role));
+    for name in ["operator", "bureau", "search", "auditor"] {
+        issue(name, cluster.caller_holder(name).unwrap());
     }
 }
 

@@ -117,6 +117,8 @@ fn commands() -> Vec<Command> {
         Command::Revert { id: super::id(1), expected_version: version, alert: vec![1, 2] },
         Command::PutApprovalRule { categories: [text("a")].into() },
         Command::DraftChange { id, of: super::id(1), expected_version: version, alert: vec![1, 2] },
+        Command::PutCaller { name: text("a"), caller: Some(vec![1, 2]), expected_version: version },
+        Command::PutOfficerPolicy { policy: Some(vec![1, 2]), expected_version: version },
     ]
 }
 
@@ -261,6 +263,15 @@ fn write_notices_and_approvals(lines: &mut String) {
     {
         for (key, value) in store.view.entries(family).filter(|(key, _)| key.starts_with(prefix.as_bytes())) {
             writeln!(lines, "notices and approvals {} {}", HEXLOWER.encode(key), shown(value)).unwrap();
+        }
+    }
+}
+
+fn write_callers(lines: &mut String) {
+    let (before, store) = (Store::new().view, Store::with_callers());
+    for (key, value) in store.view.entries(Family::Rules) {
+        if before.entries(Family::Rules).all(|(known, _)| known != key) {
+            writeln!(lines, "callers {} {}", HEXLOWER.encode(key), shown(value)).unwrap();
         }
     }
 }
@@ -413,6 +424,7 @@ fn golden() -> String {
     write_runs(&mut lines);
     write_restrictions(&mut lines);
     write_notices_and_approvals(&mut lines);
+    write_callers(&mut lines);
     lines
 }
 

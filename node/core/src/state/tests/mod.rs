@@ -1,6 +1,7 @@
 //! Scenario tests of the state machine over an in-memory state.
 
 mod approval;
+mod callers;
 mod catalogue;
 mod decisions;
 mod due;

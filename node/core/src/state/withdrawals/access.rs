@@ -38,6 +38,8 @@ impl Command {
             Self::PutRules { .. } => MayWithdraw("change rules"),
             Self::PutChangeLimit { .. } => MayWithdraw("set change limit"),
             Self::RevokeCertificate { .. } => MayWithdraw("change revocations"),
+            Self::PutCaller { .. } => MayWithdraw("change caller"),
+            Self::PutOfficerPolicy { .. } => MayWithdraw("set officer policy"),
             Self::BarRejoin { .. } => MayWithdraw("remove member"),
             Self::Enable { .. } => MayWithdraw("enable feature version"),
             Self::Create { .. } => MayWithdraw("create"),

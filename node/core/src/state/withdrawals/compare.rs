@@ -17,7 +17,7 @@ use crate::{
     state::{
         Meta, View, ViewError,
         alerts::{Loaded, ends_ms},
-        approval,
+        approval, callers,
         commands::additions::IMPORTED,
         exchange::{Right, following::right},
         family::Family,
@@ -64,6 +64,7 @@ impl LaterLog<'_> {
         steps.extend(revoked.into_iter().map(|(serial, issuer)| (serial, (false, Step::Revoke(issuer)))));
         let barred = &read_barred(latest)? - &read_barred(base)?;
         steps.extend(barred.into_iter().map(|id| (format!("node {id}"), (false, Step::Bar(id)))));
+        steps.extend(of_callers(base, latest)?);
         let describe =
             |(name, (is_mixed, step))| Ok(Withdrawal { detail: self.detail(&step)?, name, is_mixed, step, at_ms });
         steps.into_iter().map(describe).collect()
@@ -102,6 +103,22 @@ impl LaterLog<'_> {
         steps.extend(ended.map(|(reason, by)| (is_replaced || is_reissued, Step::Cancel { id, reason, by })));
         Ok(steps)
     }
+}
+
+/// No order says which of two identities or policies grants less, so every change of one is mixed.
+fn of_callers(base: &dyn View, latest: &dyn View) -> Result<Vec<(String, (bool, Step))>, ViewError> {
+    let (mut later, mut steps) = (callers::read_callers(latest)?, Vec::new());
+    for (name, old) in callers::read_callers(base)? {
+        let new = later.remove(&name);
+        if new.as_ref() != Some(&old) {
+            steps.push((format!("caller:{name}"), (new.is_some(), Step::Caller(name, new.map(Box::new)))));
+        }
+    }
+    let old = callers::read_officer_policy(base)?;
+    if let Some(new) = callers::read_officer_policy(latest)?.filter(|new| Some(new) != old.as_ref()) {
+        steps.push(("officer-policy".into(), (old.is_some(), Step::OfficerPolicy(new))));
+    }
+    Ok(steps)
 }
 
 fn of_agreement(old: Option<pb::Agreement>, new: &pb::Agreement, now_ms: u64) -> Vec<(bool, Step)> {

@@ -11,7 +11,7 @@ use crate::{
     },
     pb,
     state::{
-        Caches, View, ViewError, Write, alerts, approval,
+        Caches, View, ViewError, Write, alerts, approval, callers,
         commands::{
             policy::{put_rules, store_agreement, version_of},
             sources,
@@ -47,12 +47,15 @@ pub(super) enum Step {
     Revoke(Vec<u8>),
     /// With the Raft id of a removed member.
     Bar(u64),
+    /// Removes or replaces the added caller of this name.
+    Caller(String, Option<Box<pb::AddedCaller>>),
+    OfficerPolicy(pb::OfficerPolicy),
 }
 
 /// One change that has withdrawn access.
 #[derive(Debug)]
 pub struct Withdrawal {
-    /// An alert's or agreement's id, a source, a kind of rules or a serial number. It has no personal data.
+    /// An alert's or agreement's id, a source, a kind of rules, a caller or a serial number. It has no personal data.
     pub name: String,
     /// For an alert: its last change.
     pub detail: String,
@@ -65,12 +68,12 @@ pub struct Withdrawal {
 impl Withdrawal {
     pub fn kind(&self) -> &'static str {
         KINDS[match self.step {
-            Step::Rules(_) | Step::ExchangeRules(_) | Step::ApprovalRule(_) => 0,
+            Step::Rules(_) | Step::ExchangeRules(_) | Step::ApprovalRule(_) | Step::OfficerPolicy(_) => 0,
             Step::Content(..) => 1,
             Step::Restrict(..) => 2,
             Step::Cancel { .. } => 3,
             Step::Terms(_) | Step::Close(_) | Step::SuspendSource => 4,
-            Step::Revoke(_) | Step::Bar(_) => 5,
+            Step::Revoke(_) | Step::Bar(_) | Step::Caller(..) => 5,
         }]
     }
 
@@ -134,6 +137,17 @@ impl Withdrawal {
                 .map(drop)
             }
             Step::SuspendSource => Ok(exchange::following::suspend(step.writer, &self.name)?),
+            Step::Caller(name, caller) => {
+                let version = callers::read_version(step.writer.view())?;
+                // Another epoch may have removed it.
+                let exists = callers::read_callers(step.writer.view())?.contains_key(name);
+                let caller = caller.as_ref().filter(|_| exists).map(|it| it.encode_to_vec());
+                callers::put_caller(step.writer, name, caller, version).map(drop)
+            }
+            Step::OfficerPolicy(policy) => {
+                let version = callers::read_version(step.writer.view())?;
+                callers::put_officer_policy(step.writer, Some(policy.encode_to_vec()), version).map(drop)
+            }
             Step::Bar(node_id) => revocations::bar(step.writer, *node_id).map(drop),
             Step::Revoke(issuer) => revocations::revoke(step.writer, &self.name, issuer, false).map(drop),
         }

@@ -20,6 +20,7 @@ use self::access::Access;
 use super::{
     Caches, Meta, Overlay, View, ViewError, apply,
     approval::DraftChange,
+    callers,
     command::{Batch, Command, Proposal, Rejection},
     commands::{policy::version_of, upsert::read_source_entry},
     exchange::{ExchangeCommand, read_following, read_mirrored_records},
@@ -162,6 +163,10 @@ impl<'a> LaterLog<'a> {
             | Command::VerifiedReview { id, .. } => {
                 let Some(bytes) = view.get(Family::Alerts, id.as_bytes())? else { return Ok(false) };
                 return Ok(DraftChange::read(view, *id, &StoredAlert::decode(&bytes)?.to_alert()?)?.is_some());
+            }
+            // Each epoch counts this version anew, so a lower one proves no conflict. The leader has refused most conflicts.
+            Command::PutCaller { expected_version, .. } | Command::PutOfficerPolicy { expected_version, .. } => {
+                *expected_version = callers::read_version(view)?;
             }
             Command::PutAgreement { agreement, expected_version } => {
                 let id = decode::<pb::Agreement>(agreement)?.id;

@@ -1,11 +1,12 @@
-//! Before feature version 5, a state has no two-officer rule, and a restriction ends with its alert. So a state from
-//! before that upgrade takes the version if the cluster had reached it, and something that stays in force needs it.
+//! Before feature version 5, a state has no two-officer rule and no officer policy, and a restriction ends with its
+//! alert. So a state from before that upgrade takes the version if the cluster had reached it, and something that stays
+//! in force needs it.
 
 use super::{LaterLog, Withdrawal, keep::Step};
 use crate::{
     alert::StoredAlert,
     state::{
-        APPROVAL_LEVEL, Erasure, Meta, RESTRICTIONS_LEVEL, ViewError,
+        APPROVAL_LEVEL, CALLERS_LEVEL, Erasure, Meta, RESTRICTIONS_LEVEL, ViewError,
         alerts::Loaded,
         command::{Batch, Command, Proposal},
         decisions::is_restricted,
@@ -15,7 +16,7 @@ use crate::{
 };
 
 const LEVEL: u32 = RESTRICTIONS_LEVEL;
-const _: () = assert!(APPROVAL_LEVEL == LEVEL);
+const _: () = assert!(APPROVAL_LEVEL == LEVEL && CALLERS_LEVEL == LEVEL);
 
 /// What the later epochs have shown so far.
 #[derive(Debug, Default)]
@@ -52,7 +53,8 @@ impl Upgrade {
 
     /// The proposal to apply before the kept withdrawals and the erasures, if any.
     pub fn needed_by(&self, kept: &[Withdrawal]) -> Option<Proposal> {
-        let needs = |it: &Withdrawal| matches!(it.step, Step::Restrict(..) | Step::ApprovalRule(_));
+        let needs =
+            |it: &Withdrawal| matches!(it.step, Step::Restrict(..) | Step::ApprovalRule(_) | Step::OfficerPolicy(_));
         (self.is_reached && (self.erases_restricted || kept.iter().any(needs))).then(Self::proposal)
     }
 }

@@ -1,0 +1,139 @@
+//! The callers that operators add to the running cluster.
+//!
+//! Each is an identity rule for one CA. It applies only to a certificate to which the node's files give no identity, so
+//! no added caller changes or locks out one of the files. The CA's entry bounds it like any other rule.
+
+use std::{
+    slice,
+    sync::{Arc, PoisonError, RwLock},
+};
+
+use rustls_pki_types::{CertificateDer, UnixTime, pem::PemObject};
+use x509_parser::certificate::X509Certificate;
+
+use super::{Anchor, Anchors, Identity, IdentityError, IdentityRule, mapping, subject::parse};
+
+/// One system or person, or a group of them.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct AddedCaller {
+    /// The name of the CA among the trust anchors.
+    pub ca: String,
+    /// It sets the country, the authority and the role. Only that of a group leaves the system unset.
+    pub rule: IdentityRule,
+    /// A certificate that became valid before this time, in seconds since 1970, may be a former holder's.
+    pub valid_from_s: i64,
+}
+
+/// Clones share the list, so it outlasts a reload.
+#[derive(Debug, Clone, Default)]
+pub struct AddedCallers(Arc<RwLock<Arc<[AddedCaller]>>>);
+
+impl AddedCallers {
+    /// Replaces the list.
+    pub fn set(&self, mut callers: Vec<AddedCaller>) {
+        // The first match applies, and a group is the wider one.
+        callers.sort_by_key(|it| it.rule.system.is_none());
+        *self.0.write().unwrap_or_else(PoisonError::into_inner) = callers.into();
+    }
+
+    pub(super) fn get(&self) -> Arc<[AddedCaller]> {
+        self.0.read().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+}
+
+impl AddedCaller {
+    /// The first mistake in its rule.
+    pub fn fault(&self) -> Option<String> {
+        self.rule.faults().into_iter().next().map(|(key, message)| format!("{key}: {message}"))
+    }
+
+    /// True if its conditions can tell one holder from all others.
+    pub fn names_one_holder(&self) -> bool {
+        self.rule.names_one()
+    }
+
+    /// True if every certificate that meets its conditions also meets those of `other`.
+    pub fn is_within(&self, other: &Self) -> bool {
+        let has_uri = |wanted: &String| match wanted.strip_suffix('*') {
+            Some(prefix) => self.rule.uri.as_ref().is_some_and(|own| own.starts_with(prefix)),
+            None => self.rule.uri.as_ref() == Some(wanted),
+        };
+        let has_attribute = |wanted: &String| self.rule.subject.iter().any(|own| own.eq_ignore_ascii_case(wanted));
+        self.ca == other.ca && other.rule.subject.iter().all(has_attribute) && other.rule.uri.iter().all(has_uri)
+    }
+
+    /// Its rule, if that is for `anchor` and matches `certificate`.
+    pub(super) fn rule_for(&self, anchor: &Anchor, certificate: &X509Certificate<'_>) -> Option<&[IdentityRule]> {
+        let rule = slice::from_ref(&self.rule);
+        let applies = self.ca == anchor.name()
+            && anchor.allows(&self.rule)
+            && certificate.validity().not_before.timestamp() >= self.valid_from_s
+            && mapping::apply(rule, certificate).is_ok_and(|it| it.role.is_some());
+        applies.then_some(rule)
+    }
+}
+
+/// A certificate of a caller that is to be added.
+pub struct Example(Vec<CertificateDer<'static>>);
+
+impl Example {
+    /// Reads a certificate in DER form, or in PEM form with its intermediate CAs. The error completes a sentence about
+    /// the file.
+    pub fn read(file: &[u8]) -> Result<Self, String> {
+        let pem = CertificateDer::pem_slice_iter(file.strip_prefix(b"\xef\xbb\xbf").unwrap_or(file));
+        let chain = pem.collect::<Result<Vec<_>, _>>().ok().filter(|it| !it.is_empty());
+        let chain = chain.unwrap_or_else(|| vec![file.to_vec().into()]);
+        match chain.iter().map(parse).collect::<Result<Vec<_>, _>>() {
+            Ok(parsed) if parsed[0].is_ca() => Err("starts with the certificate of a CA, not with the caller's".into()),
+            Ok(_) => Ok(Self(chain)),
+            Err(_) => Err("is not a certificate in PEM or DER form".into()),
+        }
+    }
+
+    /// The certificates alone, without any private key of their file.
+    pub fn to_pem(&self) -> String {
+        crate::tls::to_pem(&self.0)
+    }
+
+    fn holder(&self) -> X509Certificate<'_> {
+        parse(&self.0[0]).expect("it was parsed when it was read")
+    }
+
+    /// The conditions that its renewals meet too. The error is a sentence.
+    pub fn subject(&self) -> Result<Vec<String>, String> {
+        mapping::conditions_of(&self.holder())
+    }
+
+    /// In seconds since 1970.
+    pub fn valid_from_s(&self) -> i64 {
+        self.holder().validity().not_before.timestamp()
+    }
+}
+
+impl Anchors {
+    /// The names of the CAs whose entries allow the country, authority and role of `rule`.
+    #[doc(hidden)]
+    pub fn cas_for(&self, rule: &IdentityRule) -> Vec<String> {
+        self.list().iter().filter(|it| it.allows(rule)).map(|it| it.name().to_owned()).collect()
+    }
+
+    /// The rules in the node's files.
+    #[doc(hidden)]
+    pub fn file_rules(&self) -> impl Iterator<Item = &IdentityRule> {
+        self.list().iter().flat_map(|it| &it.rules)
+    }
+
+    /// True if the files give a role to every certificate that meets the conditions of `caller`.
+    #[doc(hidden)]
+    pub fn shadows(&self, caller: &AddedCaller) -> bool {
+        let Some(own) = self.list().iter().find(|it| it.name() == caller.ca) else { return false };
+        let mut rules = self.list().iter().filter(|it| !it.keys.is_disjoint(&own.keys)).flat_map(|it| &it.rules);
+        rules.any(|rule| rule.role.is_some() && caller.is_within(&AddedCaller { rule: rule.clone(), ..caller.clone() }))
+    }
+
+    /// The identity that `example` would have if `added` were the list. It is not noted as a recent caller.
+    #[doc(hidden)]
+    pub fn preview(&self, example: &Example, added: &[AddedCaller]) -> Result<Identity, IdentityError> {
+        self.identify_with(&example.0, UnixTime::now(), added)
+    }
+}

@@ -1,0 +1,77 @@
+//! Added callers and the stored officer policy.
+
+use super::*;
+use crate::state::{
+    callers::{read_callers, read_officer_policy, read_version},
+    command::Rejection,
+    read_command_level,
+};
+
+/// No role removes it.
+fn caller(name: &str, role: Option<&str>, expected_version: u64) -> Command {
+    let caller = role.map(|role| pb::AddedCaller { name: name.into(), role: role.into(), ..Default::default() });
+    Command::PutCaller { name: name.into(), caller: caller.map(|it| it.encode_to_vec()), expected_version }
+}
+
+fn policy(text: Option<&str>, expected_version: u64) -> Command {
+    let policy = text.map(|text| pb::OfficerPolicy { text: text.into(), ..Default::default() }.encode_to_vec());
+    Command::PutOfficerPolicy { policy, expected_version }
+}
+
+impl Store {
+    /// At version 3.
+    pub(super) fn with_callers() -> Self {
+        let mut store = Self::new();
+        for command in [
+            Command::Enable { level: 5 },
+            caller("desk", Some("bureau"), 0),
+            caller("gate", Some("search"), 1),
+            policy(Some("first"), 2),
+        ] {
+            store.run(command).unwrap();
+        }
+        store
+    }
+
+    fn callers(&self) -> Vec<String> {
+        read_callers(&self.view).unwrap().into_values().map(|it| format!("{} {}", it.name, it.role)).collect()
+    }
+
+    fn policy_text(&self) -> Option<String> {
+        read_officer_policy(&self.view).unwrap().map(|it| it.text)
+    }
+}
+
+#[test]
+fn a_change_needs_the_version_that_was_previewed() {
+    let mut store = Store::with_callers();
+    for stale in [caller("desk", None, 2), policy(None, 4)] {
+        assert_eq!(store.run(stale), Err(Rejection::VersionConflict { current: 3 }));
+    }
+    assert_eq!(store.run(caller("desk", Some("bureau"), 3)).unwrap().outcome, Outcome::Unchanged);
+    assert_eq!(store.run(caller("desk", None, 3)).unwrap().version, 4);
+    assert_eq!((store.callers(), read_version(&store.view).unwrap()), (vec!["gate search".to_owned()], 4));
+}
+
+#[test]
+fn a_restore_readmits_no_caller_and_weakens_no_policy() {
+    let mut store = Store::with_callers();
+    // The versions are those of a log with a hole, and of an epoch that began earlier.
+    let later = vec![caller("desk", None, 9), caller("new", Some("bureau"), 1), policy(None, 2)];
+    assert_eq!(store.drop_later(None, later), ["revocations"]);
+    assert_eq!((store.callers(), store.policy_text()), (vec!["gate search".to_owned()], Some("first".into())));
+
+    let later = vec![caller("gate", Some("search-open"), 4), policy(Some("second"), 5)];
+    assert_eq!(store.drop_later(None, later), ["mixed", "mixed"]);
+    assert_eq!((store.callers(), store.policy_text()), (vec!["gate search-open".to_owned()], Some("second".into())));
+
+    store.drop_epochs(None, vec![vec![caller("gate", None, 6)], vec![caller("gate", Some("search"), 6)]], &[]);
+    assert_eq!(store.callers(), [""; 0]);
+}
+
+#[test]
+fn a_state_from_before_the_upgrade_keeps_a_later_policy() {
+    let mut store = Store::following(4);
+    assert_eq!(store.drop_later(None, vec![Command::Enable { level: 5 }, policy(Some("first"), 0)]), ["rules"]);
+    assert_eq!((read_command_level(&store.view).unwrap(), store.policy_text()), (5, Some("first".into())));
+}

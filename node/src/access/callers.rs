@@ -1,0 +1,179 @@
+//! Checks an edit of an added caller against the node's files, and completes it.
+
+use std::sync::Arc;
+
+use alert_cluster_config::{
+    identity::{AddedCaller, Anchors, Example, IdentityError, IdentityRule, roles},
+    signing_request::{COMMON_NAME_BYTES_MAX, common_name},
+};
+use alert_core::{alert::time::from_ms, pb};
+
+use crate::api::internal::Circumstances;
+
+/// A handshake of a certificate that the files do not admit tries them all.
+const CALLERS_MAX: usize = 2000;
+const NAME_BYTES_MAX: usize = 64;
+/// CAs date a certificate back by up to this much.
+const BACKDATING_MS: u64 = 3600 * 1000;
+
+/// What the node's files and options allow.
+pub struct Bounds<'a> {
+    pub anchors: Arc<Anchors>,
+    pub roles: &'a [String],
+}
+
+pub fn rule(caller: &pb::AddedCaller) -> AddedCaller {
+    let pb::AddedCaller { name, role, country, authority, ca, subject, uri, is_group, valid_from } = caller.clone();
+    let (system, uri) = ((!is_group).then_some(name), Some(uri).filter(|it| !it.is_empty()));
+    let rule =
+        IdentityRule { subject, uri, country: Some(country), authority: Some(authority), system, role: Some(role) };
+    AddedCaller { ca, rule, valid_from_s: valid_from.map_or(i64::MIN, |it| it.seconds) }
+}
+
+fn require(holds: bool, otherwise: impl Into<String>) -> Result<(), String> {
+    if holds { Ok(()) } else { Err(otherwise.into()) }
+}
+
+/// Fills the empty fields from the stored caller, the certificate or the defaults.
+fn complete(
+    mut caller: pb::AddedCaller,
+    example: Option<&Example>,
+    given: &Circumstances<'_>,
+) -> Result<pb::AddedCaller, String> {
+    let before = given.callers.get(&caller.name);
+    if caller.subject.is_empty() && caller.uri.is_empty() {
+        require(!caller.is_group, "a group needs a subject or a URI")?;
+        (caller.subject, caller.uri, caller.is_group, caller.valid_from) = match (example, before.cloned()) {
+            (Some(example), _) => {
+                let valid_from = from_ms(u64::try_from(example.valid_from_s()).unwrap_or(0) * 1000);
+                (example.subject()?, String::new(), false, caller.valid_from.or(Some(valid_from)))
+            }
+            (None, Some(it)) => (it.subject, it.uri, it.is_group, caller.valid_from.or(it.valid_from)),
+            (None, None) => {
+                let name = common_name(&caller.name, given.cluster_id);
+                require(
+                    name.len() <= COMMON_NAME_BYTES_MAX,
+                    format!("'{name}' is too long for a CN; choose a shorter name"),
+                )?;
+                let valid_from = from_ms(given.now_ms.saturating_sub(BACKDATING_MS) / 1000 * 1000);
+                (vec![format!("CN={name}")], String::new(), false, caller.valid_from.or(Some(valid_from)))
+            }
+        };
+    }
+    let kept = before.cloned().unwrap_or(pb::AddedCaller { country: given.home.into(), ..Default::default() });
+    for (field, kept) in
+        [(&mut caller.role, kept.role), (&mut caller.country, kept.country), (&mut caller.authority, kept.authority)]
+    {
+        if field.is_empty() {
+            *field = kept;
+        }
+    }
+    Ok(caller)
+}
+
+impl Bounds<'_> {
+    /// The CAs that may certify `caller`: its own if it names one. There is at least one.
+    pub fn cas_for(&self, caller: &pb::AddedCaller) -> Result<Vec<String>, String> {
+        let pb::AddedCaller { role, country, authority, ca, .. } = caller;
+        let allowed = if self.roles.is_empty() { "none".into() } else { self.roles.join(", ") };
+        require(
+            self.roles.contains(role),
+            format!(
+                "an added caller may not have the role '{role}' on this node, whose --caller-roles allows {allowed}"
+            ),
+        )?;
+        let mut cas = self.anchors.cas_for(&rule(caller).rule);
+        cas.retain(|it| ca.is_empty() || it == ca);
+        let which = if ca.is_empty() { "no CA".into() } else { format!("no CA named '{ca}'") };
+        require(!cas.is_empty(), format!("{which} in this node's files may certify {country}/{authority} as {role}"))?;
+        Ok(cas)
+    }
+
+    /// See `AccessBackend::check_caller`.
+    pub fn check(&self, edit: &pb::CallerEdit, given: &Circumstances<'_>) -> Result<Option<pb::AddedCaller>, String> {
+        let asked = edit.caller.clone().unwrap_or_default();
+        let (before, own) = (given.callers.get(&asked.name), given.operator);
+        let is_own = |it: &pb::AddedCaller| {
+            it.role == roles::OPERATOR
+                && [&it.country, &it.authority, &it.name] == [&own.country, &own.authority, &own.system]
+        };
+        require(!before.is_some_and(is_own), "this is your own entry; have another operator change it")?;
+        if edit.remove {
+            return Ok(None);
+        }
+        let is_allowed = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"-_".contains(&byte);
+        let is_name = (1..=NAME_BYTES_MAX).contains(&asked.name.len()) && asked.name.bytes().all(is_allowed);
+        require(
+            is_name,
+            format!("its name must be 1 to {NAME_BYTES_MAX} lower-case letters, digits, hyphens and underscores"),
+        )?;
+        require(
+            before.is_some() || given.callers.len() < CALLERS_MAX,
+            format!("there are {CALLERS_MAX} added callers; use groups"),
+        )?;
+        let example = Some(&edit.certificate).filter(|it| !it.is_empty()).map(|it| Example::read(it)).transpose();
+        let example = example.map_err(|why| format!("the certificate's file {why}"))?;
+        let mut caller = complete(asked, example.as_ref(), given)?;
+        self.check_identity(&caller, given)?;
+        caller.ca = self.choose_ca(&caller, before, example.as_ref())?;
+        let new = rule(&caller);
+        require(!self.anchors.shadows(&new), "a rule in the nodes' files matches its certificates, and decides first")?;
+        for other in given.callers.values().filter(|it| it.name != caller.name) {
+            // The removal of the narrower one would otherwise lock nobody out.
+            require(
+                !new.is_within(&rule(other)) && !rule(other).is_within(&new),
+                format!("its conditions include those of the added caller '{}', or the other way round", other.name),
+            )?;
+        }
+        Ok(Some(caller))
+    }
+
+    fn check_identity(&self, caller: &pb::AddedCaller, given: &Circumstances<'_>) -> Result<(), String> {
+        require(!caller.role.is_empty() && !caller.authority.is_empty(), "it needs a role and an authority")?;
+        let new = rule(caller);
+        new.fault().map_or(Ok(()), Err)?;
+        let is_partner = caller.role == roles::PARTNER;
+        require(
+            is_partner != (caller.country == given.home),
+            "it needs the role partner and another country, or neither",
+        )?;
+        require(!caller.is_group || caller.role != roles::OPERATOR, "add each operator by name, not as a group")?;
+        require(
+            caller.is_group || new.names_one_holder(),
+            "its conditions may match several holders; add CN=, DNS= or a whole URI, or make it a group",
+        )?;
+        let has_name =
+            |it: &IdentityRule| it.system.as_ref().is_some_and(|name| name.eq_ignore_ascii_case(&caller.name));
+        require(!self.anchors.file_rules().any(has_name), "the nodes' files have a caller of this name; choose another")
+    }
+
+    /// Also checks that `example` would be admitted as this caller.
+    fn choose_ca(
+        &self,
+        caller: &pb::AddedCaller,
+        before: Option<&pb::AddedCaller>,
+        example: Option<&Example>,
+    ) -> Result<String, String> {
+        let mut cas = self.cas_for(caller)?;
+        if let Some(example) = example {
+            match self.anchors.preview(example, &[]) {
+                Err(IdentityError::Subject { .. }) => {}
+                Err(error) => return Err(error.to_string()),
+                Ok(it) => {
+                    let identity = format!("{}/{}/{} ({})", it.country, it.authority, it.system, it.role);
+                    return Err(format!("the nodes' files already admit this certificate, as {identity}"));
+                }
+            }
+            let named = cas.join(", ");
+            cas.retain(|ca| self.anchors.preview(example, &[AddedCaller { ca: ca.clone(), ..rule(caller) }]).is_ok());
+            require(
+                !cas.is_empty(),
+                format!("the certificate does not meet the conditions, or is not from the CA {named}"),
+            )?;
+        } else if let Some(kept) = before.filter(|it| cas.contains(&it.ca)) {
+            cas.retain(|it| *it == kept.ca);
+        }
+        require(cas.len() == 1, format!("several CAs may certify it; name one of {}", cas.join(", ")))?;
+        Ok(cas.remove(0))
+    }
+}
