@@ -97,7 +97,8 @@ impl Settings {
         let [role, authority, country, uri, ca] =
             [self.role, self.authority, self.country, self.uri, self.ca].map(Option::unwrap_or_default);
         let (name, subject, is_group) = (self.name, self.subject, self.group);
-        let caller = pb::AddedCaller { name, role, country, authority, ca, subject, uri, is_group, valid_from: None };
+        let caller =
+            pb::AddedCaller { name, role, country, authority, ca, subject, uri, is_group, ..Default::default() };
         Ok(pb::CallerEdit { caller: Some(caller), certificate, remove: false })
     }
 }

@@ -18,6 +18,8 @@ use super::{Anchor, Anchors, Identity, IdentityError, IdentityRule, mapping, sub
 pub struct AddedCaller {
     /// The name of the CA among the trust anchors.
     pub ca: String,
+    /// Public keys. A trust anchor that has one is that CA too.
+    pub ca_keys: Vec<Vec<u8>>,
     /// It sets the country, the authority and the role. Only that of a group leaves the system unset.
     pub rule: IdentityRule,
     /// A certificate that became valid before this time, in seconds since 1970, may be a former holder's.
@@ -59,14 +61,19 @@ impl AddedCaller {
             None => self.rule.uri.as_ref() == Some(wanted),
         };
         let has_attribute = |wanted: &String| self.rule.subject.iter().any(|own| own.eq_ignore_ascii_case(wanted));
-        self.ca == other.ca && other.rule.subject.iter().all(has_attribute) && other.rule.uri.iter().all(has_uri)
+        let has_same_ca = self.ca == other.ca || self.ca_keys.iter().any(|it| other.ca_keys.contains(it));
+        has_same_ca && other.rule.subject.iter().all(has_attribute) && other.rule.uri.iter().all(has_uri)
+    }
+
+    fn is_under(&self, anchor: &Anchor) -> bool {
+        (self.ca == anchor.name() || self.ca_keys.iter().any(|it| anchor.keys.contains(it)))
+            && anchor.allows(&self.rule)
     }
 
     /// Its rule, if that is for `anchor` and matches `certificate`.
     pub(super) fn rule_for(&self, anchor: &Anchor, certificate: &X509Certificate<'_>) -> Option<&[IdentityRule]> {
         let rule = slice::from_ref(&self.rule);
-        let applies = self.ca == anchor.name()
-            && anchor.allows(&self.rule)
+        let applies = self.is_under(anchor)
             && certificate.validity().not_before.timestamp() >= self.valid_from_s
             && mapping::apply(rule, certificate).is_ok_and(|it| it.role.is_some());
         applies.then_some(rule)
@@ -111,10 +118,16 @@ impl Example {
 }
 
 impl Anchors {
-    /// The names of the CAs whose entries allow the country, authority and role of `rule`.
+    /// `caller` under each CA that may certify it. If it names a CA, only that one counts.
     #[doc(hidden)]
-    pub fn cas_for(&self, rule: &IdentityRule) -> Vec<String> {
-        self.list().iter().filter(|it| it.allows(rule)).map(|it| it.name().to_owned()).collect()
+    pub fn choices_for(&self, caller: &AddedCaller) -> Vec<AddedCaller> {
+        let fits = |it: &&Anchor| if caller.ca.is_empty() { it.allows(&caller.rule) } else { caller.is_under(it) };
+        let under = |it: &Anchor| AddedCaller {
+            ca: it.name().into(),
+            ca_keys: it.keys.iter().cloned().collect(),
+            ..caller.clone()
+        };
+        self.list().iter().filter(fits).map(under).collect()
     }
 
     /// The rules in the node's files.

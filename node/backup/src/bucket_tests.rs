@@ -160,6 +160,32 @@ async fn a_piece_in_cold_storage_is_not_held_and_the_next_backup_replaces_it() {
 }
 
 #[tokio::test]
+async fn earlier_indexes_and_positions_in_cold_storage_stop_no_restore_and_expire() {
+    let (mock, fixture) = bucket();
+    let (store, write) = (&fixture.store, async |day: u64| {
+        let mut files = fixture.files(day, &[&day.to_be_bytes()]);
+        files.index.id = format!("197001{:02}T000000Z-1-a", day + 1);
+        fixture.store.write(&files.index, &files).await.unwrap();
+        files.index
+    });
+    write(1).await;
+    for epoch in [1, 2] {
+        Position::register(epoch).write(store, &Position { epoch, ..Default::default() }).await.unwrap();
+    }
+    mock.archive("backups/");
+    mock.archive("positions/1");
+    assert!(store.catalogue().await.unwrap().select(None).unwrap_err().to_string().contains("cold storage"));
+    assert_eq!(Vec::from_iter(store.positions().await.unwrap().into_keys()), [2]);
+
+    let second = write(2).await;
+    assert_eq!(store.catalogue().await.unwrap().select(None).unwrap().id, second.id);
+    assert!(matches!(store.prune(&second).await, Err(Error::Cold(_))));
+    assert_eq!(store.prune(&write(4).await).await.unwrap(), Pruned { backups: 1, pieces: 1 });
+    mock.archive("positions/2");
+    assert!(matches!(store.positions().await, Err(Error::Cold(_))));
+}
+
+#[tokio::test]
 async fn a_log_segment_in_cold_storage_ends_the_log() {
     let (mock, fixture) = bucket();
     for last in [1, 2, 3] {

@@ -38,7 +38,7 @@ pub use keys::{Identities, Recipients, generate_identity};
 pub use log::{Position, Segment};
 pub use owner::Owner;
 pub use plan::Plan;
-pub use read::Catalogue;
+pub use read::{Catalogue, ColdBackup};
 pub use register::Register;
 pub use retention::Pruned;
 pub use s3::S3Options;

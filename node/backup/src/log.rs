@@ -84,12 +84,14 @@ impl Store {
         Position::register(epoch).read(self).await
     }
 
-    /// The position of each epoch. One that is corrupt counts as absent.
+    /// The position of each epoch. One that is corrupt counts as absent, and so does a former epoch's in cold storage.
     pub async fn positions(&self) -> Result<BTreeMap<u64, Position>, Error> {
         let mut positions = BTreeMap::new();
         let epoch_of = |name: &String| name.split(['/', '_', '.']).nth(1)?.parse().ok();
-        for epoch in BTreeSet::from_iter(self.list(POSITIONS).await?.iter().filter_map(epoch_of)) {
+        let epochs = BTreeSet::from_iter(self.list(POSITIONS).await?.iter().filter_map(epoch_of));
+        for &epoch in &epochs {
             match self.position(epoch).await {
+                Err(Error::Cold(_)) if Some(&epoch) < epochs.last() => {}
                 Err(Error::Corrupt(_)) => {}
                 found => positions.extend(found?.map(|position| (position.epoch, position))),
             }

@@ -21,6 +21,25 @@ pub struct Catalogue {
     pub backups: Vec<Index>,
     /// One message for each index that cannot be read or parsed.
     pub unreadable: Vec<String>,
+    /// The backups whose index is in cold storage, and that were taken before a readable one.
+    pub cold: Vec<ColdBackup>,
+}
+
+/// All that is known of a backup without its index.
+#[derive(Debug)]
+pub struct ColdBackup {
+    pub id: String,
+    pub taken_ms: u64,
+    pub problem: String,
+}
+
+impl ColdBackup {
+    /// A node starts each id with the time.
+    fn new(name: &str, problem: String) -> Self {
+        let id = name.rsplit('/').next().unwrap_or(name).trim_end_matches(".json");
+        let time = id.split('-').next().and_then(|it| it.parse::<jiff::Timestamp>().ok());
+        Self { id: id.into(), taken_ms: time.map_or(u64::MAX, |it| it.as_millisecond() as u64), problem }
+    }
 }
 
 impl Catalogue {
@@ -59,7 +78,7 @@ impl Store {
                 Ok(Some(bytes)) => bytes,
                 Ok(None) => continue,
                 Err(Error::Cold(reason)) => {
-                    catalogue.unreadable.push(reason);
+                    catalogue.cold.push(ColdBackup::new(&name, reason));
                     continue;
                 }
                 Err(error) => return Err(error),
@@ -71,6 +90,9 @@ impl Store {
             }
         }
         catalogue.backups.sort_by_key(Index::position);
+        let newest_ms = catalogue.backups.iter().map(|it| it.taken_ms / 1000 * 1000).max().unwrap_or(0);
+        let may_be_newest = catalogue.cold.extract_if(.., |it| folder == BACKUPS && it.taken_ms >= newest_ms);
+        catalogue.unreadable.extend(may_be_newest.map(|it| it.problem));
         Ok(catalogue)
     }
 

@@ -51,9 +51,17 @@ impl Store {
                 && !is_older(index, retention_ms.saturating_mul(2))
                 && newest.last_erasure_ms.is_some_and(|at_ms| at_ms.saturating_add(ERASURE_DELAY_MS) < index.state_ms)
         };
-        let (mut ahead, mut oldest_kept) = (None, BTreeMap::new());
+        let (mut ahead, mut cold, mut oldest_kept) = (None, None, BTreeMap::new());
         let (mut needed, mut expired, mut pruned) = (BTreeSet::new(), Vec::new(), Pruned::default());
         for (folder, catalogue, keep_ms) in [(PENDING, &pending, PENDING_MS_MAX), (BACKUPS, &complete, retention_ms)] {
+            for it in &catalogue.cold {
+                if it.taken_ms.saturating_add(keep_ms) < newest.retention_time_ms() {
+                    expired.push(index_name(folder, &it.id));
+                    pruned.backups += usize::from(folder == BACKUPS);
+                } else {
+                    cold = Some(&it.problem);
+                }
+            }
             for index in &catalogue.backups {
                 let is_old = is_older(index, keep_ms) && !is_spared(index);
                 // With a lineage, a later epoch is an abandoned fork of this cluster.
@@ -75,6 +83,9 @@ impl Store {
         self.delete(expired).await?;
         if let Some(reason) = pending.unreadable.first().or(complete.unreadable.first()) {
             return Err(Error::Corrupt(format!("retention deletes no data until this index is removed: {reason}")));
+        }
+        if let Some(problem) = cold {
+            return Err(Error::Cold(format!("retention deletes no data until this index expires: {problem}")));
         }
         let mut unused = Vec::new();
         for ((file_id, _), names) in pieces {

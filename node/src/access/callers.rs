@@ -6,7 +6,10 @@ use alert_cluster_config::{
     identity::{AddedCaller, Anchors, Example, IdentityError, IdentityRule, roles},
     signing_request::{COMMON_NAME_BYTES_MAX, common_name},
 };
-use alert_core::{alert::time::from_ms, pb};
+use alert_core::{
+    alert::{Caller, time::from_ms},
+    pb,
+};
 
 use crate::api::internal::Circumstances;
 
@@ -23,11 +26,19 @@ pub struct Bounds<'a> {
 }
 
 pub fn rule(caller: &pb::AddedCaller) -> AddedCaller {
-    let pb::AddedCaller { name, role, country, authority, ca, subject, uri, is_group, valid_from } = caller.clone();
+    let pb::AddedCaller { name, role, country, authority, ca, ca_keys, subject, uri, is_group, valid_from } =
+        caller.clone();
     let (system, uri) = ((!is_group).then_some(name), Some(uri).filter(|it| !it.is_empty()));
     let rule =
         IdentityRule { subject, uri, country: Some(country), authority: Some(authority), system, role: Some(role) };
-    AddedCaller { ca, rule, valid_from_s: valid_from.map_or(i64::MIN, |it| it.seconds) }
+    AddedCaller { ca, ca_keys, rule, valid_from_s: valid_from.map_or(i64::MIN, |it| it.seconds) }
+}
+
+/// True if `entry` may have given `caller` its identity.
+pub fn may_be(entry: &pb::AddedCaller, caller: &Caller) -> bool {
+    entry.role == caller.role.name()
+        && entry.authority.eq_ignore_ascii_case(&caller.authority)
+        && (entry.is_group || entry.name == caller.system)
 }
 
 fn require(holds: bool, otherwise: impl Into<String>) -> Result<(), String> {
@@ -72,8 +83,8 @@ fn complete(
 }
 
 impl Bounds<'_> {
-    /// The CAs that may certify `caller`: its own if it names one. There is at least one.
-    pub fn cas_for(&self, caller: &pb::AddedCaller) -> Result<Vec<String>, String> {
+    /// `caller` under each CA that may certify it: its own if it names one. There is at least one.
+    pub fn cas_for(&self, caller: &pb::AddedCaller) -> Result<Vec<AddedCaller>, String> {
         let pb::AddedCaller { role, country, authority, ca, .. } = caller;
         let allowed = if self.roles.is_empty() { "none".into() } else { self.roles.join(", ") };
         require(
@@ -82,8 +93,7 @@ impl Bounds<'_> {
                 "an added caller may not have the role '{role}' on this node, whose --caller-roles allows {allowed}"
             ),
         )?;
-        let mut cas = self.anchors.cas_for(&rule(caller).rule);
-        cas.retain(|it| ca.is_empty() || it == ca);
+        let cas = self.anchors.choices_for(&rule(caller));
         let which = if ca.is_empty() { "no CA".into() } else { format!("no CA named '{ca}'") };
         require(!cas.is_empty(), format!("{which} in this node's files may certify {country}/{authority} as {role}"))?;
         Ok(cas)
@@ -91,7 +101,7 @@ impl Bounds<'_> {
 
     /// See `AccessBackend::check_caller`.
     pub fn check(&self, edit: &pb::CallerEdit, given: &Circumstances<'_>) -> Result<Option<pb::AddedCaller>, String> {
-        let asked = edit.caller.clone().unwrap_or_default();
+        let asked = pb::AddedCaller { ca_keys: Vec::new(), ..edit.caller.clone().unwrap_or_default() };
         let (before, own) = (given.callers.get(&asked.name), given.operator);
         let is_own = |it: &pb::AddedCaller| {
             it.role == roles::OPERATOR
@@ -115,8 +125,8 @@ impl Bounds<'_> {
         let example = example.map_err(|why| format!("the certificate's file {why}"))?;
         let mut caller = complete(asked, example.as_ref(), given)?;
         self.check_identity(&caller, given)?;
-        caller.ca = self.choose_ca(&caller, before, example.as_ref())?;
-        let new = rule(&caller);
+        let new = self.choose_ca(&caller, before, example.as_ref())?;
+        (caller.ca, caller.ca_keys) = (new.ca.clone(), new.ca_keys.clone());
         require(!self.anchors.shadows(&new), "a rule in the nodes' files matches its certificates, and decides first")?;
         for other in given.callers.values().filter(|it| it.name != caller.name) {
             // The removal of the narrower one would otherwise lock nobody out.
@@ -153,8 +163,9 @@ impl Bounds<'_> {
         caller: &pb::AddedCaller,
         before: Option<&pb::AddedCaller>,
         example: Option<&Example>,
-    ) -> Result<String, String> {
+    ) -> Result<AddedCaller, String> {
         let mut cas = self.cas_for(caller)?;
+        let names = |cas: &[AddedCaller]| Vec::from_iter(cas.iter().map(|it| &*it.ca)).join(", ");
         if let Some(example) = example {
             match self.anchors.preview(example, &[]) {
                 Err(IdentityError::Subject { .. }) => {}
@@ -164,16 +175,16 @@ impl Bounds<'_> {
                     return Err(format!("the nodes' files already admit this certificate, as {identity}"));
                 }
             }
-            let named = cas.join(", ");
-            cas.retain(|ca| self.anchors.preview(example, &[AddedCaller { ca: ca.clone(), ..rule(caller) }]).is_ok());
+            let named = names(&cas);
+            cas.retain(|it| self.anchors.preview(example, std::slice::from_ref(it)).is_ok());
             require(
                 !cas.is_empty(),
                 format!("the certificate does not meet the conditions, or is not from the CA {named}"),
             )?;
-        } else if let Some(kept) = before.filter(|it| cas.contains(&it.ca)) {
-            cas.retain(|it| *it == kept.ca);
+        } else if let Some(kept) = before.and_then(|before| cas.iter().find(|it| it.ca == before.ca).cloned()) {
+            cas = vec![kept];
         }
-        require(cas.len() == 1, format!("several CAs may certify it; name one of {}", cas.join(", ")))?;
+        require(cas.len() == 1, format!("several CAs may certify it; name one of {}", names(&cas)))?;
         Ok(cas.remove(0))
     }
 }

@@ -6,7 +6,10 @@ mod callers;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::Arc,
+    sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering},
+    },
     time::Duration,
 };
 
@@ -15,11 +18,12 @@ use alert_core::{
     alert::{Caller, time::from_ms},
     pb,
     state::{
-        ViewError,
+        View, ViewError,
         callers::{read_callers, read_officer_policy, read_version},
     },
 };
-use parking_lot::Mutex;
+use arc_swap::ArcSwap;
+use tokio::{sync::Notify, time::timeout};
 
 use self::callers::Bounds;
 use crate::{
@@ -42,10 +46,12 @@ const BOUNDS_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The part of the state that decides who may call.
 #[derive(Default)]
-struct Stored {
+struct Enforced {
     version: u64,
     callers: Vec<pb::AddedCaller>,
     policy: Option<pb::OfficerPolicy>,
+    /// The `Meta::rules_revision` at which this node first saw that policy.
+    policy_revision: u64,
 }
 
 pub(crate) struct Access {
@@ -54,7 +60,11 @@ pub(crate) struct Access {
     /// See `--caller-roles`.
     roles: Vec<String>,
     officers: Arc<Officers>,
-    enforced: Mutex<Stored>,
+    enforced: ArcSwap<Enforced>,
+    /// The `Meta::rules_revision` of the last state that had `enforced`.
+    revision: AtomicU64,
+    /// A call has met a newer state.
+    is_outdated: Notify,
 }
 
 impl Access {
@@ -67,48 +77,54 @@ impl Access {
         policy: Option<Policy>,
     ) {
         let officers = Officers::start(node, api, policy).await;
-        let this = Arc::new(Self { node: node.clone(), transport, roles, officers, enforced: Mutex::default() });
+        let (enforced, revision, is_outdated) = Default::default();
+        let this = Arc::new(Self { node: node.clone(), transport, roles, officers, enforced, revision, is_outdated });
         // A node that cannot read its state serves nothing from it either.
-        this.clone().enforce(api.clone()).await;
+        let _ = this.enforce(api).await;
         api.access().get_or_init(|| this.clone());
         let api = api.clone();
-        node.health()
-            .task("added callers", Phase::Jobs)
-            .repeat(&this, move |this: Arc<Self>| this.enforce(api.clone()));
+        node.health().task("added callers", Phase::Jobs).repeat(&this, move |this: Arc<Self>| this.round(api.clone()));
         node.health().job("bounds of callers").repeat(&this, Self::check_bounds);
     }
 
-    /// `None` if the state has the version that is in force.
-    fn read_change(&self) -> Result<Option<Stored>, ViewError> {
+    async fn round(self: Arc<Self>, api: Api) -> Round {
+        let _ = timeout(POLL, self.is_outdated.notified()).await;
+        self.enforce(&api).await.ok().map(|()| Duration::ZERO)
+    }
+
+    /// Also returns the state's `Meta::rules_revision`. `None` if the state has the version that is in force.
+    fn read_change(&self, before: &Enforced) -> Result<(Option<Enforced>, u64), ViewError> {
         let view = self.node.storage().state.read().map_err(|error| ViewError(error.to_string()))?;
-        let version = read_version(&view)?;
-        if version == self.enforced_version() {
-            return Ok(None);
+        let (version, revision) = (read_version(&view)?, view.meta().rules_revision);
+        if version == before.version {
+            return Ok((None, revision));
         }
-        Ok(Some(Stored {
-            version,
-            callers: read_callers(&view)?.into_values().collect(),
-            policy: read_officer_policy(&view)?,
-        }))
+        let (callers, policy) = (read_callers(&view)?.into_values().collect(), read_officer_policy(&view)?);
+        let policy_revision = if policy == before.policy { before.policy_revision } else { revision };
+        Ok((Some(Enforced { version, callers, policy, policy_revision }), revision))
     }
 
     /// While the state cannot be read, the last one stays in force.
-    async fn enforce(self: Arc<Self>, api: Api) -> Round {
-        let Some(stored) = self.read_change().ok()? else { return Some(POLL) };
-        // First, so that no new caller gets in under an earlier policy.
-        if stored.policy != self.enforced.lock().policy {
-            self.officers.replace_stored(&api, stored.policy.as_ref()).await;
+    async fn enforce(&self, api: &Api) -> Result<(), ViewError> {
+        let before = self.enforced.load_full();
+        let (change, revision) = self.read_change(&before)?;
+        if let Some(stored) = change {
+            // First, so that no new caller gets in under an earlier policy.
+            if stored.policy != before.policy {
+                self.officers.replace_stored(api, stored.policy.as_ref()).await;
+            }
+            let allowed = stored.callers.iter().filter(|it| self.roles.contains(&it.role));
+            let (transport, rules) = (self.transport.clone(), allowed.map(callers::rule).collect());
+            self.node.host().run(Lane::Read, move || transport.admit(rules)).await;
+            self.enforced.store(stored.into());
         }
-        let allowed = stored.callers.iter().filter(|it| self.roles.contains(&it.role));
-        let (transport, rules) = (self.transport.clone(), allowed.map(callers::rule).collect());
-        self.node.host().run(Lane::Read, move || transport.admit(rules)).await;
-        *self.enforced.lock() = stored;
-        Some(POLL)
+        self.revision.store(revision, Ordering::Release);
+        Ok(())
     }
 
     /// Callers may be persons, so the check only counts.
     async fn check_bounds(self: Arc<Self>) -> Round {
-        let refused = self.enforced.lock().callers.iter().filter(|it| self.out_of_bounds(it).is_some()).count();
+        let refused = self.enforced.load().callers.iter().filter(|it| self.out_of_bounds(it).is_some()).count();
         let problem =
             format!("added callers that this node's files do not allow: {refused}; see 'alertctl caller list'");
         self.node.health().set(Condition::CallersOutOfBounds, (refused > 0).then_some(problem));
@@ -161,7 +177,26 @@ impl AccessBackend for Access {
     }
 
     fn enforced_version(&self) -> u64 {
-        self.enforced.lock().version
+        self.enforced.load().version
+    }
+
+    fn enforced_revision(&self) -> u64 {
+        self.revision.load(Ordering::Acquire)
+    }
+
+    fn still_admits(&self, view: &dyn View, caller: &Caller, revision: u64) -> Result<bool, ViewError> {
+        let enforced = self.enforced.load();
+        let verifies = |policy: &Option<_>| self.officers.stored_verifies(policy.as_ref(), caller);
+        if revision < enforced.policy_revision && verifies(&enforced.policy) {
+            return Ok(false);
+        }
+        if read_version(view)? <= enforced.version {
+            return Ok(true);
+        }
+        self.is_outdated.notify_one();
+        let (added, policy) = (read_callers(view)?, read_officer_policy(view)?);
+        let mut own = enforced.callers.iter().filter(|it| callers::may_be(it, caller));
+        Ok(own.all(|it| added.get(&it.name) == Some(it)) && (policy == enforced.policy || !verifies(&policy)))
     }
 
     fn expiries(&self) -> Result<Vec<pb::Expiry>, AdminError> {

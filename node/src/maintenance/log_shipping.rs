@@ -143,7 +143,7 @@ impl Shipper {
         if is_read {
             self.read_at = Instant::now();
             stored = match self.register.1.read(&store).await {
-                Err(Error::Corrupt(_)) => None,
+                Err(Error::Corrupt(_) | Error::Cold(_)) => None,
                 stored => stored?,
             };
         }

@@ -141,6 +141,8 @@ async fn download(
     let cached = from.store.is_cached().then_some(cache.as_path());
     check_space(from.index.size_bytes(), &staged.root, cached, &config.storage.state_directory)?;
     let mut problems = from.catalogue.unreadable.clone();
+    let newer_cold = from.catalogue.cold.iter().filter(|it| it.taken_ms >= from.index.taken_ms);
+    problems.extend(newer_cold.map(|it| it.problem.clone()));
     problems.extend(staged.add_erasure_lists(&from).await?);
     problems.extend(staged.add_log(&from).await?);
     if let Some(problem) = problems.first().filter(|_| !erased_may_come_back) {

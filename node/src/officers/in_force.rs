@@ -41,7 +41,7 @@ impl Stored {
 
 impl Officers {
     pub async fn start(node: &RaftNode, api: &Api, of_file: Option<Policy>) -> Arc<Self> {
-        let refresher = Refresher::new(node).await;
+        let refresher = Refresher::new(node, of_file.as_ref()).await;
         let this = Arc::new(Self { of_file, stored: ArcSwap::from_pointee(Stored::None), refresher });
         this.replace_stored(api, None).await;
         this
@@ -59,6 +59,12 @@ impl Officers {
         if self.of_file.is_some() || policy.is_some() {
             api.officer_policy().get_or_init(|| self.clone());
         }
+    }
+
+    /// True unless `caller` may claim its officer under `stored`, or the node's file decides.
+    pub fn stored_verifies(&self, stored: Option<&pb::OfficerPolicy>, caller: &Caller) -> bool {
+        !self.of_file.as_ref().is_some_and(|it| it.covers(caller))
+            && stored.is_some_and(|it| Policy::verifies(&it.text, caller).unwrap_or(caller.role != Role::Operator))
     }
 
     /// Checks a policy that is to be stored, and compares it with the one `before`.

@@ -28,6 +28,22 @@ struct Rule {
     required: Required,
 }
 
+impl Rule {
+    fn new(PolicyRule { callers, roles, officer, token_scope, token_role, .. }: PolicyRule) -> Result<Self, String> {
+        let roles = roles.iter().map(|it| it.parse()).collect::<Result<_, String>>()?;
+        Ok(Self {
+            callers: callers.parse()?,
+            roles,
+            officer,
+            required: Required { scope: token_scope, role: token_role },
+        })
+    }
+
+    fn matches(&self, caller: &Caller) -> bool {
+        self.roles.contains(&caller.role) && self.callers.contains(caller)
+    }
+}
+
 pub struct Policy {
     rules: Vec<Rule>,
     pub(super) providers: BTreeMap<String, Arc<Provider>>,
@@ -102,17 +118,19 @@ impl Policy {
                 Provider::new(settings, ca.transpose()?.as_deref()).with_context(|| format!("providers.{name}"))?;
             providers.insert(name, Arc::new(provider));
         }
-        let rule = |PolicyRule { callers, roles, officer, token_scope: scope, token_role: role, .. }| {
-            let roles = roles.iter().map(|it| it.parse()).collect::<Result<_, String>>()?;
-            Ok(Rule { callers: callers.parse()?, roles, officer, required: Required { scope, role } })
-        };
-        let rules = file.rules.into_iter().map(rule).collect::<Result<_, String>>().map_err(Error::msg)?;
+        let rules = file.rules.into_iter().map(Rule::new).collect::<Result<_, _>>().map_err(Error::msg)?;
         let fingerprint = format!("{:.16}", blake3::hash(text.parse::<toml::Table>()?.to_string().as_bytes()).to_hex());
         Ok(Self { rules, providers, fingerprint, warnings })
     }
 
     fn rule_for(&self, caller: &Caller) -> Option<&Rule> {
-        self.rules.iter().find(|it| it.roles.contains(&caller.role) && it.callers.contains(caller))
+        self.rules.iter().find(|it| it.matches(caller))
+    }
+
+    /// True if the policy in `text` verifies the officers of `caller`. It sets up no provider, and so is quick.
+    pub(super) fn verifies(text: &str, caller: &Caller) -> Result<bool, String> {
+        let rules = PolicyFile::parse(text)?.rules.into_iter().map(Rule::new).collect::<Result<Vec<_>, _>>()?;
+        Ok(rules.iter().find(|it| it.matches(caller)).is_some_and(|it| it.officer != CLAIMED))
     }
 
     pub(super) fn covers(&self, caller: &Caller) -> bool {

@@ -41,6 +41,8 @@ struct InForce {
 
 pub(super) struct Refresher {
     node: RaftNode,
+    /// The providers in the node's file. Only they supply the keys of their issuers.
+    of_file: Vec<Arc<Provider>>,
     in_force: parking_lot::Mutex<InForce>,
     /// The sets in force, and whether they are on disk.
     sets: Mutex<(KeySets, bool)>,
@@ -48,9 +50,10 @@ pub(super) struct Refresher {
 
 impl Refresher {
     /// Loads the stored keys.
-    pub async fn new(node: &RaftNode) -> Arc<Self> {
+    pub async fn new(node: &RaftNode, of_file: Option<&Policy>) -> Arc<Self> {
         let sets: KeySets = serde_json::from_slice(&stored::read(node).await).unwrap_or_default();
-        Arc::new(Self { node: node.clone(), in_force: Default::default(), sets: Mutex::new((sets, true)) })
+        let of_file = of_file.iter().flat_map(|it| it.providers.values().cloned()).collect();
+        Arc::new(Self { node: node.clone(), of_file, in_force: Default::default(), sets: Mutex::new((sets, true)) })
     }
 
     /// Runs a job for each provider of `policies`, and ends the others.
@@ -86,9 +89,11 @@ impl Refresher {
         Some(PAUSE_MIN)
     }
 
-    async fn update(&self, provider: &Provider) -> anyhow::Result<()> {
+    async fn update(&self, provider: &Arc<Provider>) -> anyhow::Result<()> {
         let issuer = &provider.settings.issuer;
-        let (found, result) = match provider.fetch().await {
+        let is_of_file = self.of_file.iter().any(|it| Arc::ptr_eq(it, provider));
+        let source = self.of_file.iter().find(|it| !is_of_file && it.settings.issuer == *issuer).unwrap_or(provider);
+        let (found, result) = match source.fetch().await {
             Ok(jwks) => (Some(KeySet { seen_ms: self.node.host().clock.wall_ms(), jwks }), Ok(())),
             Err(error) => (stored::of_members(&self.node, issuer).await, Err(error)),
         };

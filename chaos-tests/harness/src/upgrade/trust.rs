@@ -60,7 +60,7 @@ pub(super) async fn fill(cluster: &LocalCluster, node: &NodeProcess, directory: 
 pub fn configure(node: &NodeProcess, directory: &Path, crl: &Path) -> anyhow::Result<()> {
     node.configure(|config| {
         let mut ca = config.tls.client_cas[0].clone();
-        (ca.path, ca.crl) = (directory.join(ROOT), Some(crl.to_owned()));
+        (ca.path, ca.crl, ca.identities) = (directory.join(ROOT), Some(crl.to_owned()), None);
         config.tls.client_cas.retain(|it| it.path != ca.path);
         config.tls.client_cas.push(ca);
     })

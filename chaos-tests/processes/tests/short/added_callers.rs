@@ -2,7 +2,7 @@
 
 use std::{fs, process::Command};
 
-use alert_client::{AlertClient, ClientConfig, codes};
+use alert_client::{AlertClient, ClientConfig, codes, pb};
 use alert_cluster_config::{
     Config,
     dev_ca::{DevCa, Holder},
@@ -99,21 +99,33 @@ async fn the_files_bound_added_callers_and_keep_their_operator() {
     desk.file("stranger.pem", stranger.certificate_pem);
     for (command, code, why) in [
         ("remove operator".into(), 3, "one in the nodes' files is changed there"),
-        (format!("remove second --config {second}"), 2, "your own entry"),
+        (format!("remove second --config {second}"), 1, "your own entry"),
         ("add second --role search --authority met".into(), 1, "exists"),
-        ("add bureau --role search --authority met".into(), 2, "the nodes' files have a caller of this name"),
-        ("add a --role node --authority met".into(), 2, "node"),
-        ("add a --role partner --authority police --country DE".into(), 2, "no CA in this node's files may certify"),
-        ("add a --role search --authority police --country FR".into(), 2, "the role partner and another country"),
-        ("add a --role search --authority met --subject O=Met".into(), 2, "may match several holders"),
-        ("add a --role operator --authority met --subject O=Met --group".into(), 2, "not as a group"),
-        ("add a --role search --authority met --subject CN=operator.dev".into(), 2, "decides first"),
-        ("add a --role search --authority met --certificate stranger.pem".into(), 2, "certificate"),
-        (format!("add a --role search --authority met --certificate {}", file("policy")), 2, "already admit"),
+        ("add bureau --role search --authority met".into(), 1, "the nodes' files have a caller of this name"),
+        ("add a --role node --authority met".into(), 1, "node"),
+        ("add a --role partner --authority police --country DE".into(), 1, "no CA in this node's files may certify"),
+        ("add a --role search --authority police --country FR".into(), 1, "the role partner and another country"),
+        ("add a --role search --authority met --subject O=Met".into(), 1, "may match several holders"),
+        ("add a --role operator --authority met --subject O=Met --group".into(), 1, "not as a group"),
+        ("add a --role search --authority met --subject CN=operator.dev".into(), 1, "decides first"),
+        ("add a --role search --authority met --certificate stranger.pem".into(), 1, "certificate"),
+        (format!("add a --role search --authority met --certificate {}", file("policy")), 1, "already admit"),
     ] {
         let command: String = command;
         desk.refused("operator", &words(&format!("caller {command} --yes")), code, why);
     }
+
+    // The callers of a CA outlast a new name of its file.
+    let gate = cluster.add_caller("gate", "search", "met").await.unwrap();
+    node.configure(|config| {
+        let entry = &mut config.tls.client_cas[0];
+        fs::copy(&entry.path, desk.path("renamed.pem")).unwrap();
+        entry.path = desk.path("renamed.pem");
+    })
+    .unwrap();
+    node.restart().unwrap();
+    node.wait_ready().await.unwrap();
+    search(&at(&cluster, &gate, 1)).await.unwrap();
 
     // A node whose options no longer allow the role refuses the caller, and says so.
     at(&cluster, &config, 1).admin().status().await.unwrap();
@@ -122,7 +134,7 @@ async fn the_files_bound_added_callers_and_keep_their_operator() {
     until_readyz(&node, 200, "added callers that this node's files do not allow: 1").await;
     until_refused(&at(&cluster, &config, 1)).await;
     assert_eq!(desk.run("operator", &["caller", "list"]).code, 5);
-    desk.refused("operator", &words("caller add a --role bureau --authority nca --yes"), 2, "allows search");
+    desk.refused("operator", &words("caller add a --role bureau --authority nca --yes"), 1, "allows search");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -136,12 +148,21 @@ async fn a_stored_officer_policy_applies_at_once_and_after_a_restart() {
         let rules = format!("rules = [{{ callers = 'GB/*/*', roles = ['{role}'], officer = 'staff' }}]");
         desk.file("policy.toml", format!("providers.staff = {{ issuer = '{issuer}', audiences = ['a'] }}\n{rules}"))
     };
-    desk.refused("operator", &["officer-policy", "put", &write("operator"), "--yes"], 2, "operator");
+    desk.refused("operator", &["officer-policy", "put", &write("operator"), "--yes"], 1, "operator");
     write("search");
     let client = cluster.client("search").unwrap();
     operate(&desk, "officer-policy put policy.toml --dry-run").shows(&["GB/border-force/search", "claimed"]);
     search(&client).await.unwrap();
+    let (queries, source) = futures::channel::mpsc::unbounded();
+    let mut batch = client.search_batch(Default::default(), source);
+    let query = alert_synth::query_for(&alert_synth::known::numbered("callers", 1));
+    let mut ask = async |key: &str| {
+        queries.unbounded_send(pb::KeyedQuery { key: key.into(), query: query.clone(), ..Default::default() }).unwrap();
+        batch.next().await.unwrap()
+    };
+    ask("before").await.unwrap();
     operate(&desk, "officer-policy put policy.toml --yes");
+    assert_eq!(ask("after").await.unwrap_err().code, codes::OFFICER_UNVERIFIED);
     assert_eq!(search(&client).await.unwrap_err().code, codes::OFFICER_UNVERIFIED);
     node.restart().unwrap();
     node.wait_ready().await.unwrap();

@@ -24,9 +24,8 @@ async fn every_role_does_its_whole_job_on_a_generated_cluster() {
     cluster.wait_for_added_callers().await.unwrap();
     let desk = Desk::new(&cluster);
     let done = |caller, command: &str| run(&desk, caller, command, 0);
-    done("operator", "status").shows(&["3 of 3 voters are ready"]);
-    done("bureau", "whoami").shows(&["GB/nca/bureau"]);
-    done("partner-fr", "whoami").shows(&["FR/police/partner-fr"]);
+    done("bureau", "whoami").shows(&["country      GB", "authority    nca", "role         bureau"]);
+    done("partner-fr", "whoami").shows(&["country      FR", "role         partner"]);
 
     // The bureau loads the store. No file says who the owner is.
     desk.refused("bureau", &["sources", "loaded", "--yes"], 1, "--allow-empty");
@@ -34,9 +33,11 @@ async fn every_role_does_its_whole_job_on_a_generated_cluster() {
     desk.file("first.csv", TABLE);
     done("bureau", "import first.csv");
     desk.file("list.csv", TABLE.replace("M/", "L/").replace("Tolliver", "Harrowgill").replace("Penhallow", "Quill"));
-    done("bureau", "sync list.csv --source WATCH-LIST");
+    desk.done("bureau", Form::Table, &["sync", "list.csv", "--source", "WATCH-LIST", "--set", "Owner country=GB"]);
     let loaded = done("bureau", "sources loaded --yes");
     assert!(loaded.talk.contains("Active alerts that you can see: 4"), "{loaded:?}");
+
+    until_shown(&desk, "operator", "status", "3 of 3 voters are ready").await;
 
     desk.file("agreement.json", include_str!("../../../../client/examples/agreement.json"));
     done("policy", "agreement put agreement.json");

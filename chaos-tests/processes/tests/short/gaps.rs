@@ -47,7 +47,7 @@ async fn a_new_store_and_a_list_with_rejected_entries_clear_nobody() {
     }
     let desk = Desk::new(&cluster);
     assert_reads(&desk, Some("not been declared loaded"));
-    desk.run("bureau", &["sources", "loaded", "--yes"]).shows(&["INITIAL-LOAD"]);
+    desk.run("bureau", &["sources", "loaded", "--allow-empty", "--yes"]).shows(&["INITIAL-LOAD"]);
     assert_reads(&desk, None);
 
     // Most entries are rejected, so the sync is not a complete one.

@@ -5,12 +5,11 @@ use std::time::{Duration, SystemTime};
 use alert_client::{AlertClient, Error, codes};
 use alert_cluster_config::{
     dev_ca::{DevCa, Holder},
-    identity::{Subject, roles},
+    identity::roles,
 };
 use alert_harness::process::{ClusterBuilder, LocalCluster, NodeProcess, wait_until};
 use alert_proto::v1 as pb;
 use alert_synth::known;
-use rustls_pki_types::{CertificateDer, pem::PemObject};
 
 use crate::stage::{bureau, searcher};
 
@@ -124,8 +123,7 @@ async fn a_certificate_that_is_denied_loses_the_connection_that_it_has() {
     let other = at(&searcher(&cluster), &port);
     other.search(no_hit()).await.unwrap();
 
-    let certificate = CertificateDer::from_pem_file(cluster.directory().join("tls/impostor.pem")).unwrap();
-    let serial = Subject::of(&certificate).unwrap().serial;
+    let serial = client.who_am_i(Default::default()).await.unwrap().certificate_serial;
     node.configure(|config| config.tls.deny_serials.push(serial.clone())).unwrap();
     node.reload().unwrap();
     node.wait_for_log("closed a connection whose certificate is no longer valid").await.unwrap();

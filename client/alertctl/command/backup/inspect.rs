@@ -54,6 +54,7 @@ pub async fn list(output: Output, location: &str, s3: &S3Options) -> Result<Exit
             ));
         }
     }
+    problems.extend(catalogue.cold.last().map(|it| it.problem.clone()));
     let row = |index: &Index| {
         let note = if index.without_quorum { "without quorum" } else { "" };
         let [node, revision, alerts, size] =

@@ -1,5 +1,5 @@
 {{- range $key, $store := pick (.Values.config.backup | default dict) "store" "audit_store" }}
-{{- if not (hasPrefix "s3://" $store) }}{{ fail (printf "config.backup.%s must be s3://BUCKET/PREFIX" $key) }}{{ end }}
+{{- if not (regexMatch "^(s3|azure)://" $store) }}{{ fail (printf "config.backup.%s must be s3://BUCKET/PREFIX, or in Azure" $key) }}{{ end }}
 {{- end }}
 apiVersion: v1
 kind: ConfigMap

@@ -206,6 +206,7 @@ impl Api {
 
     /// Who looks at `handle`: for a partner, under which agreement, if it is in force.
     pub(crate) fn look(&self, call: &Call, handle: ReadHandle, level: Level) -> ApiResult<Reading> {
+        self.check_still_admitted(call, &handle)?;
         let meta = &handle.meta;
         let clock = &self.host().clock;
         let now_ms = meta.time_ms.max(clock.wall_ms());

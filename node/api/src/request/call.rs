@@ -49,6 +49,8 @@ pub struct Call {
     pub operation: &'static Operation,
     pub peer: ForwardedCaller,
     pub officer: Officer,
+    /// The `Meta::rules_revision` of the callers and the officer policy under which it was admitted.
+    pub(crate) access_revision: u64,
     pub context: Context,
     pub deadline: Deadline,
     /// The request without its context, encoded.
@@ -134,6 +136,7 @@ impl Call {
             trace: Trace::default(),
             run: None,
             officer: Officer::default(),
+            access_revision: u64::MAX,
             gaps: Mutex::default(),
             came: Deadline::now(),
             caller_key: account.key_of(&peer.caller),
@@ -157,6 +160,7 @@ impl Call {
         message: &mut dyn PublicRequest,
     ) -> ApiResult<Self> {
         let trace = Trace::call(operation.method, peer.caller.role.name(), parent);
+        let access_revision = api.access().get().map_or(u64::MAX, |it| it.enforced_revision());
         let checked = api.verify_officer(operation, &peer.caller, &mut officer, deadline).await.and_then(|name| {
             if let Some(officer_ref) = name
                 && let Some(context) = message.take_context()
@@ -169,7 +173,7 @@ impl Call {
             trace.fail(error.code.row().name);
             api.refuse_entry(operation, &peer, &officer, message, error);
         })?;
-        Ok(Self { trace, officer, ..Self::admitted(operation, peer, context, deadline, message) })
+        Ok(Self { trace, officer, access_revision, ..Self::admitted(operation, peer, context, deadline, message) })
     }
 
     /// One step of a stream: the same caller and context, another deadline and question.
@@ -180,6 +184,7 @@ impl Call {
             trace: self.trace.clone(),
             run: self.run,
             officer: self.officer.clone(),
+            access_revision: self.access_revision,
             ..step
         }
     }

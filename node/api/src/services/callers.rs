@@ -6,12 +6,12 @@ use alert_core::{
     alert::Caller,
     pb::{self, caller_service_server::CallerService},
     state::{
-        CALLERS_LEVEL,
+        CALLERS_LEVEL, View, ViewError,
         callers::{read_callers, read_officer_policy, read_version},
         command::{Command, Rejection},
     },
 };
-use alert_runtime::backend::{AdminError, Receipt};
+use alert_runtime::backend::{AdminError, ReadHandle, Receipt};
 use prost::Message;
 
 use super::{exchange::require_level, service};
@@ -57,6 +57,12 @@ pub trait AccessBackend: Send + Sync {
     /// The version of the callers and the policy that are in force here.
     fn enforced_version(&self) -> u64;
 
+    /// The `Meta::rules_revision` of the state whose callers and policy are in force here.
+    fn enforced_revision(&self) -> u64;
+
+    /// False if `view` has changed the entry or the officer rule of a caller that was admitted at `revision`.
+    fn still_admits(&self, view: &dyn View, caller: &Caller, revision: u64) -> Result<bool, ViewError>;
+
     fn expiries(&self) -> Result<Vec<pb::Expiry>, AdminError>;
 }
 
@@ -76,6 +82,17 @@ service! {
 impl Api {
     fn access_backend(&self) -> ApiResult<&Arc<dyn AccessBackend>> {
         self.access().get().ok_or_else(|| ApiError::new(ErrorCode::Unimplemented, "this node manages no callers"))
+    }
+
+    /// A call may wait for a newer state than it was admitted under, as on a node that catches up. So may a stream.
+    pub(crate) fn check_still_admitted(&self, call: &Call, handle: &ReadHandle) -> ApiResult<()> {
+        if handle.meta.rules_revision <= call.access_revision
+            || self.access_backend()?.still_admits(&*handle.view, call.caller(), call.access_revision)?
+        {
+            return Ok(());
+        }
+        let message = "this caller's entry or the officer policy has changed during the call; retry";
+        Err(ApiError::new(ErrorCode::Behind, message))
     }
 
     /// For a response that comes from no state, and so has no audit record.

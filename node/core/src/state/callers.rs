@@ -65,5 +65,6 @@ fn put(writer: &mut Writer<'_>, key: Vec<u8>, value: Option<Vec<u8>>, expected_v
     writer.set(Family::Rules, key, value)?;
     writer.set(Family::Rules, CALLERS_VERSION.to_vec(), Some(codec::encode(&(current + 1))))?;
     writer.meta.revision += 1;
+    writer.meta.rules_revision = writer.meta.revision;
     Ok(Done { version: current + 1, ..writer.done_without_id(Outcome::Changed) })
 }

@@ -57,7 +57,13 @@ fn a_change_needs_the_version_that_was_previewed() {
 fn a_restore_readmits_no_caller_and_weakens_no_policy() {
     let mut store = Store::with_callers();
     // The versions are those of a log with a hole, and of an epoch that began earlier.
-    let later = vec![caller("desk", None, 9), caller("new", Some("bureau"), 1), policy(None, 2)];
+    // The cluster has rejected the last command.
+    let later = vec![
+        caller("new", Some("bureau"), 1),
+        policy(None, 2),
+        caller("desk", None, 9),
+        caller("desk", Some("bureau"), 9),
+    ];
     assert_eq!(store.drop_later(None, later), ["revocations"]);
     assert_eq!((store.callers(), store.policy_text()), (vec!["gate search".to_owned()], Some("first".into())));
 

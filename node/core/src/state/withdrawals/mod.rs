@@ -41,6 +41,8 @@ pub struct LaterLog<'a> {
     changed: BTreeSet<AlertId>,
     /// The last expected version with which a command on each alert succeeded.
     accepted: BTreeMap<AlertId, u64>,
+    /// The same for the callers and the officer policy.
+    accepted_for_callers: Option<u64>,
     /// The restrictions of ended alerts, which no version shows. A later lift does not remove them from this list.
     late_restrictions: Vec<(AlertId, pb::Restriction)>,
     /// Alerts with a command that the overlay refuses, but that the cluster may have accepted.
@@ -60,6 +62,7 @@ impl<'a> LaterLog<'a> {
             caches: Caches::new(normalisers),
             changed,
             accepted,
+            accepted_for_callers: None,
             late_restrictions: Vec::new(),
             unclear,
             consents,
@@ -91,6 +94,12 @@ impl<'a> LaterLog<'a> {
             proposal.command = *command;
         }
         let mut target = None;
+        let of_callers = match proposal.command.bare() {
+            Command::PutCaller { expected_version, .. } | Command::PutOfficerPolicy { expected_version, .. } => {
+                Some(*expected_version)
+            }
+            _ => None,
+        };
         if !self.adapt(bare_mut(&mut proposal.command), &mut target)? {
             return Ok(());
         }
@@ -100,6 +109,9 @@ impl<'a> LaterLog<'a> {
             _ => None,
         };
         let effects = apply(&self.latest, &mut self.caches, &[Batch { proposed_at_ms, proposals: vec![proposal] }])?;
+        if effects.answers[0][0].as_ref().is_ok_and(|done| done.is_new_change()) {
+            self.accepted_for_callers = of_callers.or(self.accepted_for_callers);
+        }
         let ended = [pb::AlertState::Expired, pb::AlertState::Deleted].map(i32::from);
         let on_ended = effects.answers[0][0].iter().find(|done| done.is_new_change() && ended.contains(&done.state));
         // Such a restriction leaves the version as it is.
@@ -164,8 +176,11 @@ impl<'a> LaterLog<'a> {
                 let Some(bytes) = view.get(Family::Alerts, id.as_bytes())? else { return Ok(false) };
                 return Ok(DraftChange::read(view, *id, &StoredAlert::decode(&bytes)?.to_alert()?)?.is_some());
             }
-            // Each epoch counts this version anew, so a lower one proves no conflict. The leader has refused most conflicts.
+            // Each epoch counts this version anew, so only an earlier command of this log proves a conflict.
             Command::PutCaller { expected_version, .. } | Command::PutOfficerPolicy { expected_version, .. } => {
+                if self.accepted_for_callers.is_some_and(|last| *expected_version <= last) {
+                    return Ok(false);
+                }
                 *expected_version = callers::read_version(view)?;
             }
             Command::PutAgreement { agreement, expected_version } => {
