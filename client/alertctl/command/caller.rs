@@ -168,7 +168,8 @@ fn identity(it: &pb::AddedCaller) -> String {
 fn conditions(it: &pb::AddedCaller) -> String {
     let uri = Some(format!("URI {}", it.uri)).filter(|_| !it.uri.is_empty());
     let since = it.valid_from.as_ref().map(|time| format!("valid from {} or later", present::time(time)));
-    Vec::from_iter(it.subject.iter().cloned().chain(uri).chain(since)).join(", ")
+    let whole = it.is_whole_subject.then(|| "no other attribute".into());
+    Vec::from_iter(it.subject.iter().cloned().chain(whole).chain(uri).chain(since)).join(", ")
 }
 
 fn describe(change: &pb::CallerChange) -> String {
@@ -176,7 +177,8 @@ fn describe(change: &pb::CallerChange) -> String {
         format!("{what} {}: certificates from the CA '{}' with {}", identity(it), it.ca, conditions(it))
     };
     let before = change.before.iter().map(|it| line("No longer admitted as", it));
-    Vec::from_iter(before.chain(change.after.iter().map(|it| line("Admitted as", it)))).join("\n")
+    let after = change.after.iter().map(|it| line("Admitted as", it));
+    Vec::from_iter(before.chain(after).chain(change.warnings.iter().map(|it| format!("warning: {it}")))).join("\n")
 }
 
 /// Returns the caller's next step.

@@ -22,6 +22,8 @@ pub struct AddedCaller {
     pub ca_keys: Vec<Vec<u8>>,
     /// It sets the country, the authority and the role. Only that of a group leaves the system unset.
     pub rule: IdentityRule,
+    /// The subject must have no attribute that the rule lacks.
+    pub is_whole_subject: bool,
     /// A certificate that became valid before this time, in seconds since 1970, may be a former holder's.
     pub valid_from_s: i64,
 }
@@ -61,8 +63,30 @@ impl AddedCaller {
             None => self.rule.uri.as_ref() == Some(wanted),
         };
         let has_attribute = |wanted: &String| self.rule.subject.iter().any(|own| own.eq_ignore_ascii_case(wanted));
-        let has_same_ca = self.ca == other.ca || self.ca_keys.iter().any(|it| other.ca_keys.contains(it));
-        has_same_ca && other.rule.subject.iter().all(has_attribute) && other.rule.uri.iter().all(has_uri)
+        self.has_ca_of(other)
+            && other.rule.subject.iter().all(has_attribute)
+            && other.rule.uri.iter().all(has_uri)
+            && (!other.is_whole_subject || self.rule.subject.len() == other.rule.subject.len())
+    }
+
+    /// False if their CAs, the values of an attribute or their URIs tell the holders of the two apart.
+    pub fn may_overlap(&self, other: &Self) -> bool {
+        let name = |condition: &'_ str| condition.split('=').next().map(str::to_owned);
+        let contradicts = |own: &Self, other: &Self| {
+            let differs = |it: &String| other.rule.subject.iter().any(|theirs| name(theirs) == name(it));
+            let is_outside = |it: &String| own.is_whole_subject && !own.rule.subject.contains(it);
+            own.rule.subject.iter().any(|it| !other.rule.subject.contains(it) && differs(it))
+                || other.rule.subject.iter().any(is_outside)
+        };
+        let covers = |wide: &str, uri: &str| wide.strip_suffix('*').map_or(wide == uri, |it| uri.starts_with(it));
+        let uris = self.rule.uri.as_ref().zip(other.rule.uri.as_ref());
+        self.has_ca_of(other)
+            && !(contradicts(self, other) && (contradicts(other, self) || self.is_whole_subject))
+            && uris.is_none_or(|(own, other)| covers(own, other) || covers(other, own))
+    }
+
+    fn has_ca_of(&self, other: &Self) -> bool {
+        self.ca == other.ca || self.ca_keys.iter().any(|it| other.ca_keys.contains(it))
     }
 
     fn is_under(&self, anchor: &Anchor) -> bool {
@@ -75,7 +99,10 @@ impl AddedCaller {
         let rule = slice::from_ref(&self.rule);
         let applies = self.is_under(anchor)
             && certificate.validity().not_before.timestamp() >= self.valid_from_s
-            && mapping::apply(rule, certificate).is_ok_and(|it| it.role.is_some());
+            && mapping::apply(rule, certificate).is_ok_and(|it| it.role.is_some())
+            && (!self.is_whole_subject
+                || mapping::conditions_of(certificate)
+                    .is_ok_and(|all| all.iter().all(|it| self.rule.subject.contains(it))));
         applies.then_some(rule)
     }
 }
@@ -141,7 +168,39 @@ impl Anchors {
     pub fn shadows(&self, caller: &AddedCaller) -> bool {
         let Some(own) = self.list().iter().find(|it| it.name() == caller.ca) else { return false };
         let mut rules = self.list().iter().filter(|it| !it.keys.is_disjoint(&own.keys)).flat_map(|it| &it.rules);
-        rules.any(|rule| rule.role.is_some() && caller.is_within(&AddedCaller { rule: rule.clone(), ..caller.clone() }))
+        rules.any(|rule| {
+            rule.role.is_some()
+                && caller.is_within(&AddedCaller { rule: rule.clone(), is_whole_subject: false, ..caller.clone() })
+        })
+    }
+
+    /// Refuses an identity from `added` if two callers claim the certificate, or if it takes another caller's name.
+    pub(super) fn check_added(
+        &self,
+        identity: Identity,
+        certificate: &CertificateDer<'_>,
+        added: &[AddedCaller],
+    ) -> Result<Identity, IdentityError> {
+        let (parsed, anchors) = (parse(certificate)?, || self.list().iter().filter(|it| it.name() == identity.anchor));
+        let matching = added.iter().filter(|it| anchors().any(|anchor| it.rule_for(anchor, &parsed).is_some()));
+        let (named, groups): (Vec<_>, Vec<_>) = matching.partition(|it| it.rule.system.is_some());
+        let has_name = |rule: &IdentityRule| {
+            [
+                (&rule.country, &identity.country),
+                (&rule.authority, &identity.authority),
+                (&rule.system, &identity.system),
+            ]
+            .iter()
+            .all(|(stated, own)| stated.as_ref().is_none_or(|it| it.eq_ignore_ascii_case(own)))
+                && rule.system.is_some()
+        };
+        let what = match (named.len(), groups.len()) {
+            (1, _) => return Ok(identity),
+            (0, 1) if !self.file_rules().chain(added.iter().map(|it| &it.rule)).any(has_name) => return Ok(identity),
+            (0, 1) => "the name of another caller",
+            _ => "the conditions of several added callers",
+        };
+        Err(IdentityError::Subject { serial: identity.serial, what: what.into() })
     }
 
     /// The identity that `example` would have if `added` were the list. It is not noted as a recent caller.

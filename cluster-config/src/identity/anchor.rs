@@ -235,7 +235,9 @@ impl Anchors {
             self.decide(chain, now, rules).or_else(|error| self.decide_on_part(chain, now, rules, &error).ok_or(error))
         };
         match decide(Rules::OfFiles) {
-            Err(IdentityError::Subject { .. }) if !added.is_empty() => decide(Rules::Added(added)),
+            Err(IdentityError::Subject { .. }) if !added.is_empty() => {
+                self.check_added(decide(Rules::Added(added))?, &chain[0], added)
+            }
             decided => decided,
         }
     }

@@ -58,7 +58,9 @@ pub enum IdentityError {
         serial: String,
     },
     /// A part of the subject is missing, repeated or of the wrong form.
-    #[error("the subject of certificate {serial} has {what}; reissue it, or correct the CA's identity rules")]
+    #[error(
+        "the subject of certificate {serial} has {what}; reissue it, or correct the CA's identity rules or the added callers"
+    )]
     Subject {
         /// Of the certificate.
         serial: String,

@@ -25,7 +25,7 @@ use crate::{
 /// How long a certificate is valid that the generator signs.
 const VALIDITY: Duration = Duration::from_secs(365 * 24 * 3600);
 /// It is valid from this long ago, because clocks differ.
-const BACKDATING: Duration = Duration::from_secs(600);
+const BACKDATING: Duration = Duration::from_secs(3600);
 
 /// The files of one node or caller in the output directory.
 pub struct Credentials {

@@ -26,12 +26,23 @@ pub struct Bounds<'a> {
 }
 
 pub fn rule(caller: &pb::AddedCaller) -> AddedCaller {
-    let pb::AddedCaller { name, role, country, authority, ca, ca_keys, subject, uri, is_group, valid_from } =
-        caller.clone();
+    let pb::AddedCaller {
+        name,
+        role,
+        country,
+        authority,
+        ca,
+        ca_keys,
+        subject,
+        uri,
+        is_group,
+        valid_from,
+        is_whole_subject,
+    } = caller.clone();
     let (system, uri) = ((!is_group).then_some(name), Some(uri).filter(|it| !it.is_empty()));
     let rule =
         IdentityRule { subject, uri, country: Some(country), authority: Some(authority), system, role: Some(role) };
-    AddedCaller { ca, ca_keys, rule, valid_from_s: valid_from.map_or(i64::MIN, |it| it.seconds) }
+    AddedCaller { ca, ca_keys, rule, is_whole_subject, valid_from_s: valid_from.map_or(i64::MIN, |it| it.seconds) }
 }
 
 /// True if `entry` may have given `caller` its identity.
@@ -54,6 +65,7 @@ fn complete(
     let before = given.callers.get(&caller.name);
     if caller.subject.is_empty() && caller.uri.is_empty() {
         require(!caller.is_group, "a group needs a subject or a URI")?;
+        caller.is_whole_subject = example.is_some() || before.is_some_and(|it| it.is_whole_subject);
         (caller.subject, caller.uri, caller.is_group, caller.valid_from) = match (example, before.cloned()) {
             (Some(example), _) => {
                 let valid_from = from_ms(u64::try_from(example.valid_from_s()).unwrap_or(0) * 1000);
@@ -82,6 +94,25 @@ fn complete(
     Ok(caller)
 }
 
+/// A warning for each group that may still admit the holders of a caller that is removed.
+pub fn groups_around(removed: &pb::AddedCaller, given: &Circumstances<'_>) -> Vec<String> {
+    let others = given.callers.values().filter(|it| it.is_group && it.name != removed.name);
+    let warning =
+        |it: &pb::AddedCaller| format!("the group '{}' may still admit it; if so, revoke its certificate", it.name);
+    others.filter(|it| rule(removed).may_overlap(&rule(it))).map(warning).collect()
+}
+
+/// The system of a group is "*".
+pub fn identity(rule: IdentityRule) -> Option<Caller> {
+    let IdentityRule { country, authority, system, role, .. } = rule;
+    Some(Caller {
+        country: country?,
+        authority: authority?,
+        system: system.unwrap_or("*".into()),
+        role: role?.parse().ok()?,
+    })
+}
+
 impl Bounds<'_> {
     /// `caller` under each CA that may certify it: its own if it names one. There is at least one.
     pub fn cas_for(&self, caller: &pb::AddedCaller) -> Result<Vec<AddedCaller>, String> {
@@ -95,7 +126,13 @@ impl Bounds<'_> {
         )?;
         let cas = self.anchors.choices_for(&rule(caller));
         let which = if ca.is_empty() { "no CA".into() } else { format!("no CA named '{ca}'") };
-        require(!cas.is_empty(), format!("{which} in this node's files may certify {country}/{authority} as {role}"))?;
+        require(
+            !cas.is_empty(),
+            format!(
+                "{which} in this node's files may certify {country}/{authority} as {role}; a CA's entry, or the \
+                 generator's added_callers, limits countries, authorities and roles"
+            ),
+        )?;
         Ok(cas)
     }
 
@@ -133,6 +170,13 @@ impl Bounds<'_> {
             require(
                 !new.is_within(&rule(other)) && !rule(other).is_within(&new),
                 format!("its conditions include those of the added caller '{}', or the other way round", other.name),
+            )?;
+            require(
+                !(caller.is_group && other.is_group && new.may_overlap(&rule(other))),
+                format!(
+                    "a holder could also be in the group '{}'; give both another value of one attribute",
+                    other.name
+                ),
             )?;
         }
         Ok(Some(caller))

@@ -13,7 +13,7 @@ use std::{
     time::Duration,
 };
 
-use alert_cluster_config::expiry::Expiry;
+use alert_cluster_config::{expiry::Expiry, identity::Identity};
 use alert_core::{
     alert::{Caller, time::from_ms},
     pb,
@@ -139,18 +139,18 @@ impl Access {
     /// Those of the files, the added ones, and those that have called this node lately.
     fn known_callers(&self, added: &BTreeMap<String, pb::AddedCaller>) -> BTreeSet<Caller> {
         let Some(tls) = self.transport.tls() else { return BTreeSet::new() };
-        let caller = |[country, authority, system, role]: [Option<String>; 4]| {
-            Some(Caller { country: country?, authority: authority?, system: system?, role: role?.parse().ok()? })
-        };
         let anchors = tls.current().client_anchors.clone();
         let rules = anchors.file_rules().cloned().chain(added.values().map(|it| callers::rule(it).rule));
-        let named = rules.filter_map(|it| caller([it.country, it.authority, it.system, it.role]));
+        let named = rules.filter_map(callers::identity);
         let recent = tls
             .callers()
             .list((self.node.host().clock.wall_ms() / 1000) as i64)
             .into_iter()
             .filter_map(|it| it.identity);
-        named.chain(recent.filter_map(|it| caller([it.country, it.authority, it.system, it.role].map(Some)))).collect()
+        let caller = |Identity { country, authority, system, role, .. }| {
+            Some(Caller { country, authority, system, role: role.parse().ok()? })
+        };
+        named.chain(recent.filter_map(caller)).collect()
     }
 }
 
@@ -161,6 +161,25 @@ impl AccessBackend for Access {
         given: &Circumstances<'_>,
     ) -> Result<Option<pb::AddedCaller>, String> {
         self.bounds()?.check(edit, given)
+    }
+
+    fn side_effects(
+        &self,
+        change: &pb::CallerChange,
+        policy: Option<&pb::OfficerPolicy>,
+        given: &Circumstances<'_>,
+    ) -> Vec<String> {
+        let (before, after) = match (&change.before, &change.after) {
+            (Some(before), Some(after)) => (before, after),
+            (Some(removed), None) => return callers::groups_around(removed, given),
+            (None, _) => return Vec::new(),
+        };
+        let [before, after] = [before, after].map(|it| callers::identity(callers::rule(it).rule));
+        before
+            .zip(after)
+            .and_then(|(before, after)| self.officers.compare(policy, &before, &after))
+            .into_iter()
+            .collect()
     }
 
     fn out_of_bounds(&self, caller: &pb::AddedCaller) -> Option<String> {

@@ -67,6 +67,15 @@ impl Officers {
             && stored.is_some_and(|it| Policy::verifies(&it.text, caller).unwrap_or(caller.role != Role::Operator))
     }
 
+    /// A warning if the officers of a caller are verified in another way once its identity has changed.
+    pub fn compare(&self, stored: Option<&pb::OfficerPolicy>, before: &Caller, after: &Caller) -> Option<String> {
+        let stored = stored.and_then(|it| Policy::of_stored(it).ok());
+        let [before, after] = [before, after].map(|caller| {
+            self.of_file.iter().chain(&stored).find_map(|it| it.describe(caller)).unwrap_or(CLAIMED.into())
+        });
+        (before != after).then(|| format!("under the officer policy, its officer changes from '{before}' to '{after}'"))
+    }
+
     /// Checks a policy that is to be stored, and compares it with the one `before`.
     pub fn preview(
         &self,

@@ -92,11 +92,13 @@ async fn an_officer_searches_gets_and_reports_at_both_stand_ins_and_learns_when_
     let metrics = home.node(1).unwrap().ops("/metrics").await.unwrap().body;
     assert!(metrics.contains(&format!("alertstore_live_source_calls_total{{source=\"{CSV}\",outcome=\"ok\"}}")));
 
-    // A node's own certificate is for the Raft port only.
-    let node = home.node(1).unwrap();
+    // A certificate with the role of a node is for the Raft port only.
+    let (node, holder) =
+        (home.node(1).unwrap(), alert_cluster_config::dev_ca::Holder::node(1, "node1", "home-office", &[]));
+    let files = home.ca().unwrap().issue(&holder).unwrap().write(home.directory(), "with-role").unwrap();
     node.configure(|config| {
         let source = &mut config.tls.live_sources.as_mut().unwrap()[0];
-        (source.certificate, source.key) = (config.tls.certificate.clone().unwrap(), config.tls.key.clone().unwrap());
+        (source.certificate, source.key) = files;
     })
     .unwrap();
     node.reload().unwrap();

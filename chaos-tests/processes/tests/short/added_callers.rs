@@ -138,6 +138,51 @@ async fn the_files_bound_added_callers_and_keep_their_operator() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn no_certificate_gets_a_doubtful_identity_and_a_change_names_its_side_effects() {
+    if is_missing("openssl") {
+        return;
+    }
+    let cluster = LocalCluster::builder().nodes(1).start().await.unwrap();
+    cluster.wait_for_added_callers().await.unwrap();
+    let (desk, ca) = (Desk::new(&cluster), cluster.directory().join("ca/cluster"));
+    let holder = |name: &str, subject: &str| {
+        let [certificate, key] = ["pem", "key"].map(|it| desk.path(name).with_extension(it));
+        let mut issue = Command::new("openssl");
+        issue.args(words(
+            "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -addext basicConstraints=CA:FALSE",
+        ));
+        issue.args(["-subj", subject]).arg("-out").arg(&certificate).arg("-keyout").arg(&key);
+        issue.arg("-CA").arg(ca.with_extension("pem")).arg("-CAkey").arg(ca.with_extension("key"));
+        assert!(issue.output().unwrap().status.success());
+        let mut config = cluster.client_config("search").unwrap();
+        (config.tls.certificate, config.tls.key) = (Some(certificate), Some(key));
+        at(&cluster, &config, 1)
+    };
+    let name_of = async |client: &AlertClient| client.who_am_i(Default::default()).await.unwrap().system;
+    let (john, namesake) = (holder("john", "/O=Met/CN=John"), holder("namesake", "/O=Met/L=Leeds/CN=John"));
+    operate(&desk, "caller add john --role search --authority met --certificate john.pem --yes");
+    assert_eq!(name_of(&john).await, "john");
+    until_refused(&namesake).await;
+
+    let group =
+        |name, subject| format!("caller add {name} --role search --authority met --subject {subject} --group --yes");
+    operate(&desk, &group("room", "OU=Room"));
+    operate(&desk, &group("port", "OU=Port"));
+    desk.refused("operator", &words(&group("kent", "L=Kent")), 1, "could also be in the group");
+    assert_eq!(name_of(&holder("member", "/OU=Room/CN=Desk")).await, "Desk");
+    until_refused(&holder("both", "/OU=Room/OU=Port/CN=Desk")).await;
+    until_refused(&holder("impostor", "/OU=Room/CN=john")).await;
+
+    operate(&desk, "caller add desk --role search --authority met --subject CN=Desk --yes");
+    operate(&desk, "caller remove desk --dry-run").shows(&["the group 'room' may still admit it"]);
+    assert!(!operate(&desk, "caller remove john --dry-run").data.contains("warning"));
+    desk.file("policy.toml", "rules = [{ callers = 'GB/met/*', roles = ['search'], officer = 'certificate' }]");
+    operate(&desk, "officer-policy put policy.toml --dry-run").shows(&["GB/met/* (search)"]);
+    operate(&desk, "officer-policy put policy.toml --yes");
+    operate(&desk, "caller change room --role search-open --dry-run").shows(&["from 'certificate' to 'claimed'"]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_stored_officer_policy_applies_at_once_and_after_a_restart() {
     let cluster = LocalCluster::builder().nodes(1).start().await.unwrap();
     cluster.wait_for_added_callers().await.unwrap();

@@ -101,6 +101,9 @@ pub async fn verify(
     output.value(&json!({ "id": index.id, "intact": intact, "decrypted": decrypted, "problems": problems }), || {
         let (id, files, bytes) = (&index.id, index.files.len(), index.size_bytes());
         match (intact, decrypted) {
+            (false, _) if problems.iter().all(|it| it.contains("cold storage")) => {
+                format!("backup {id} CANNOT BE READ:\n  {}", problems.join("\n  "))
+            }
             (false, _) => format!("backup {id} or its log is CORRUPT:\n  {}", problems.join("\n  ")),
             (true, true) => format!("backup {id} is intact: {files} files, {bytes} bytes, decrypted and checked"),
             (true, false) => format!("backup {id} is intact: {files} files, {bytes} bytes, checked but not decrypted"),

@@ -43,6 +43,14 @@ pub trait AccessBackend: Send + Sync {
     fn check_caller(&self, edit: &pb::CallerEdit, given: &Circumstances<'_>)
     -> Result<Option<pb::AddedCaller>, String>;
 
+    /// Warnings about a change, under the stored `policy`.
+    fn side_effects(
+        &self,
+        change: &pb::CallerChange,
+        policy: Option<&pb::OfficerPolicy>,
+        given: &Circumstances<'_>,
+    ) -> Vec<String>;
+
     /// Why this node admits nobody as this caller.
     fn out_of_bounds(&self, caller: &pb::AddedCaller) -> Option<String>;
 
@@ -124,7 +132,10 @@ impl Api {
         };
         let after = self.access_backend()?.check_caller(edit, &given);
         let after = after.map_err(|why| ApiError::field("edit.caller", "INVALID", why))?;
-        Ok(pb::CallerChange { answer: None, before: callers.get(name).cloned(), after, version: read_version(view)? })
+        let (before, version) = (callers.get(name).cloned(), read_version(view)?);
+        let change = pb::CallerChange { before, after, version, ..Default::default() };
+        let warnings = self.access_backend()?.side_effects(&change, read_officer_policy(view)?.as_ref(), &given);
+        Ok(pb::CallerChange { warnings, ..change })
     }
 
     fn policy_change(
