@@ -69,6 +69,9 @@ pub struct Global {
     /// Send calls to this node only (host:port of its client port).
     #[arg(long, global = true, value_name = "ADDRESS", value_parser = arguments::address)]
     pub node: Option<String>,
+    /// Read only from nodes in the configuration's data centre, even if they are busy or down.
+    #[arg(long, global = true, conflicts_with = "node")]
+    pub home_only: bool,
     /// How fresh reads must be; default: searches bounded to 1 s, everything else linearizable.
     #[arg(long, global = true, value_enum)]
     pub read_level: Option<Level>,

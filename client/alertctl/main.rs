@@ -192,7 +192,9 @@ fn connect(global: &Global) -> Result<(AlertClient, ClientConfig), Failure> {
     };
     let config = input::config(path)?;
     let trace = std::env::var("TRACEPARENT").ok().and_then(|text| TraceContext::parse(&text));
-    let mut client = AlertClient::builder().config(&config).build()?.with_trace_context(move || trace);
+    let builder = AlertClient::builder().config(&config);
+    let builder = if global.home_only { builder.reads_only_at_home() } else { builder };
+    let mut client = builder.build()?.with_trace_context(move || trace);
     if let Some(path) = global.officer_token.clone() {
         let is_file = path.is_file();
         let read = move || {

@@ -29,6 +29,7 @@ pub struct AlertClientBuilder {
     security: Security,
     pem: Option<ClientPem>,
     data_centre: Option<String>,
+    reads_only_at_home: bool,
     cluster_id: Option<String>,
     connections_per_node: Option<usize>,
     without_multiplexing: bool,
@@ -101,9 +102,16 @@ impl AlertClientBuilder {
         self
     }
 
-    /// The client's data centre. Reads prefer nodes in it.
+    /// The client's data centre. Its nodes get the reads until they are busy.
     pub fn data_centre(mut self, name: impl Into<String>) -> Self {
         self.data_centre = Some(name.into());
+        self
+    }
+
+    /// Sends reads only to nodes in the client's [data centre](Self::data_centre). They fail while none of those
+    /// serves. Writes still go to the leader.
+    pub fn reads_only_at_home(mut self) -> Self {
+        self.reads_only_at_home = true;
         self
     }
 
@@ -216,6 +224,9 @@ impl AlertClientBuilder {
         if self.defaults.deadline.is_some_and(|deadline| deadline.is_zero()) {
             return Err(Error::configuration("the deadline must be greater than zero"));
         }
+        if self.reads_only_at_home && self.data_centre.is_none() {
+            return Err(Error::configuration("reads can stay at home only if the client has a data centre"));
+        }
         if Handle::try_current().is_err() {
             return Err(Error::configuration("no Tokio runtime: build the client inside one, or use BlockingClient"));
         }
@@ -250,7 +261,12 @@ impl AlertClientBuilder {
             multiplexes: !self.without_multiplexing,
             connect_timeout: self.connect_timeout.unwrap_or(limits::CONNECT_TIMEOUT),
         };
-        let cluster = Cluster { seeds: self.seeds, data_centre: self.data_centre, cluster_id: self.cluster_id };
+        let cluster = Cluster {
+            seeds: self.seeds,
+            data_centre: self.data_centre,
+            reads_only_at_home: self.reads_only_at_home,
+            cluster_id: self.cluster_id,
+        };
         let routing = Routing::new(settings, cluster, Random::new(self.seed));
         let look_at_certificates = self.look_at_certificates.unwrap_or(limits::CERTIFICATE_INTERVAL);
         if look_at_certificates.is_zero() {
@@ -286,6 +302,7 @@ mod tests {
         };
         assert!(refusal(builder().seeds(["n:1"]).tls(missing)).contains("/nowhere/client.pem"));
         assert!(refusal(builder().seeds(["n:1"]).tls(ClientTlsSection::default())).contains("tls.certificate"));
+        assert!(refusal(builder().seeds(["n:1"]).plaintext_loopback().reads_only_at_home()).contains("data centre"));
         let many = builder().seeds(["n:1"]).plaintext_loopback().connections_per_node(0);
         assert!(refusal(many).contains("1 to 32"));
     }

@@ -36,7 +36,7 @@ pub const HEDGES_PER_READ: f64 = 0.1;
 pub const HEDGES_PER_SECOND: f64 = 1.0;
 /// Capacity of the hedge budget.
 pub const HEDGES_SAVED_MAX: f64 = 20.0;
-/// A read is hedged once it has waited for this quantile of its method's latency.
+/// A read is hedged once it has waited for its round trip, and then for this quantile of its method's time on a node.
 pub const HEDGE_QUANTILE: f64 = 0.95;
 /// Caps the hedge delay at this multiple of the method's median latency.
 pub const HEDGE_MEDIANS_MAX: u32 = 4;
@@ -60,10 +60,9 @@ pub const SLOW_FACTOR: f64 = 5.0;
 pub const SLOW_LATENCY_MIN: Duration = Duration::from_millis(5);
 /// Minimum relative latency recorded for an attempt that lost to a hedge. Its true latency is unknown.
 pub const OVERTAKEN_RATIO: f64 = 10.0;
-/// Cap on the relative latency used in a node's routing cost. It is below [`LEADER_COST`].
+/// No longer used.
 pub const PACE_COST_MAX: f64 = 1.9;
-/// Factor on the leader's routing cost. The leader handles the writes, so it gets reads only when the other nodes are
-/// this many times busier.
+/// Factor on the leader's queue in its routing cost. The leader also handles the writes, so it gives way first.
 pub const LEADER_COST: f64 = 2.0;
 /// By default, a stream with pending work fails after this long without progress.
 pub const STREAM_STALL: Duration = Duration::from_secs(60);

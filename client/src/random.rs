@@ -22,10 +22,6 @@ impl Random {
         uuid::Builder::from_random_bytes(self.bytes()).into_uuid().to_string()
     }
 
-    pub fn below(&self, end: usize) -> usize {
-        self.0.lock().random_range(0..end)
-    }
-
     /// `time` times a factor out of `range`.
     pub fn jitter(&self, time: Duration, range: Range<f64>) -> Duration {
         time.mul_f64(self.0.lock().random_range(range))

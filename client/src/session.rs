@@ -23,6 +23,7 @@ struct State {
 }
 
 /// Whose answers were known when a call began, or when a stream had its last one.
+#[derive(Clone)]
 pub(crate) struct Mark(u64);
 
 struct Seen {
@@ -33,7 +34,7 @@ struct Seen {
 }
 
 /// What a session read must ask for.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Demand {
     /// Nothing was seen yet.
     Nothing,

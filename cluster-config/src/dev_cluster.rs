@@ -4,6 +4,7 @@
 //! ca/     cluster, uk-clients, partner-fr (.pem and .key)
 //! tls/    a certificate and key for each node and client
 //! node1.toml ...  client-operator.toml, client-bureau.toml, client-partner-fr.toml ...
+//! haproxy.cfg
 //! data/   each node's data: data/node1/{log,state,audit}
 //! ```
 //!
@@ -20,6 +21,7 @@ use crate::{
     ClientConfig, ConfigError, Fault, NodeConfig,
     client::{CallerSection, ClientTlsSection, ClusterSection},
     dev_ca::{DevCa, DevCaError, Holder, private_directory, write_public, write_token_key},
+    haproxy,
     identity::{is_country, roles},
     load::Config,
     node::{
@@ -32,6 +34,8 @@ use crate::{
 const PORTS_PER_NODE: u16 = 10;
 /// Offset of a node's HTTP port from its client port. The test harness puts proxies at 3 and 4.
 const HTTP_PORT_OFFSET: u16 = 5;
+/// Offset of the load balancer's ports from the first node's client port.
+const BALANCER_PORT_OFFSET: u16 = 90;
 /// Memory for blocks of a node's state, in MiB: several nodes share the machine.
 const BLOCK_CACHE_MIB: u64 = 64;
 /// Memory for a node's unwritten state, in MiB.
@@ -73,10 +77,12 @@ impl DevNode {
         format!("node{}", self.id)
     }
 
-    /// The names that its certificate needs.
+    /// The names that its certificate needs, with those of the load balancer.
     pub(crate) fn hosts(&self) -> Vec<String> {
         let addresses = [self.client, self.raft, self.ops].map(|address| address.ip().to_string());
-        BTreeSet::from_iter(addresses.into_iter().chain(["localhost".to_owned()])).into_iter().collect()
+        BTreeSet::from_iter(addresses.into_iter().chain(["localhost", "127.0.0.1"].map(String::from)))
+            .into_iter()
+            .collect()
     }
 }
 
@@ -175,7 +181,21 @@ impl DevCluster {
         Ok(DevFiles { nodes, clients })
     }
 
-    /// Checks the partners, and writes the directories and the token key.
+    fn balancer_config(&self) -> String {
+        let ports = |at: SocketAddr, http_offset| {
+            let http = SocketAddr::new(at.ip(), at.port().saturating_add(http_offset));
+            haproxy::Ports { grpc: at.to_string(), http: self.http.then(|| http.to_string()) }
+        };
+        let server = |it: &DevNode| haproxy::Server {
+            name: it.name(),
+            ports: ports(it.client, HTTP_PORT_OFFSET),
+            check_port: it.ops.port(),
+        };
+        let port = self.nodes.first().map_or(0, |it| it.client.port()).saturating_add(BALANCER_PORT_OFFSET);
+        haproxy::config(&ports((Ipv4Addr::LOCALHOST, port).into(), 1), &Vec::from_iter(self.nodes.iter().map(server)))
+    }
+
+    /// Checks the partners, and writes the directories, the load balancer's file and the token key.
     pub(crate) fn prepare(&self, home: &str) -> Result<(), DevClusterError> {
         if let Some(country) = self.partners.iter().find(|country| !is_country(country) || *country == home) {
             let message = format!("'{country}' is not the code of another country in 1 to 3 capital letters");
@@ -185,6 +205,7 @@ impl DevCluster {
         private_directory(&self.directory)?;
         private_directory(&self.directory.join("ca"))?;
         private_directory(&self.directory.join("tls"))?;
+        write_public(&self.directory.join(haproxy::FILE), self.balancer_config().as_bytes())?;
         Ok(write_token_key(&self.directory.join(TOKEN_KEY))?)
     }
 

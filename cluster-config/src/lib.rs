@@ -25,6 +25,8 @@ pub mod dev_cluster;
 #[doc(hidden)]
 pub mod expiry;
 mod fault;
+#[doc(hidden)]
+pub mod haproxy;
 pub mod identity;
 mod load;
 mod locate;

@@ -43,6 +43,8 @@ const MIB: usize = 1 << 20;
 const VERIFY_CACHE_BYTES: usize = 16 * MIB;
 /// By default, HAProxy takes a node out after three failed checks, two seconds apart.
 const DRAIN: Duration = Duration::from_secs(7);
+/// Long enough that the handshakes cost little.
+const CONNECTION_AGE: Duration = Duration::from_secs(120);
 
 /// Why a node does not start. Each is one sentence that an operator can act on.
 #[derive(Debug, Error)]
@@ -93,6 +95,10 @@ pub struct StartOptions {
     /// while /readyz is polled at least every 2.5 seconds.
     #[arg(long, env = "ALERTD_DRAIN_S", value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(..=3600))]
     pub drain_s: Option<u64>,
+    /// Ask callers behind a load balancer to reconnect after about this long, so that they spread evenly again.
+    /// Default: 120. 0 turns it off.
+    #[arg(long, env = "ALERTD_CONNECTION_AGE_S", value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(..=86_400))]
+    pub connection_age_s: Option<u64>,
     /// After SIGTERM, keep running until the quorum can spare this node. A second signal stops it at once.
     #[arg(long, env = "ALERTD_WAIT_TO_STOP", value_parser = clap::builder::BoolishValueParser::new())]
     pub wait_to_stop: bool,
@@ -236,7 +242,11 @@ impl Server {
                 ..raft_options(&config)
             },
             connector: Arc::new(TcpConnector::new(Arc::clone(&transport))),
-            options: ApiOptions::of(&config.limits, &config.policy),
+            options: ApiOptions {
+                connection_age: Some(options.connection_age_s.map_or(CONNECTION_AGE, Duration::from_secs))
+                    .filter(|it| !it.is_zero()),
+                ..ApiOptions::of(&config.limits, &config.policy)
+            },
             host,
             sealer: sealer.clone(),
         };

@@ -77,7 +77,7 @@ enum Command {
         #[arg(long)]
         cluster: Option<PathBuf>,
     },
-    /// Measures how one client spreads its searches over the nodes, and hedging with a slow follower.
+    /// Measures hedging with a slow follower.
     Routing(routing::Options),
     /// Runs the same workloads on the store, etcd, PostgreSQL and plain RocksDB.
     Compare {

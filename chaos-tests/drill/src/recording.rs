@@ -103,6 +103,9 @@ pub struct CallRecord {
     /// The error code; `None` for success.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
+    /// The name of the node that answered a search.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
 }
 
 /// Whether an alert was served, more than a second after its creation or cancellation was acknowledged.

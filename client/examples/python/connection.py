@@ -29,10 +29,10 @@ class Connection:
         options: list[tuple[str, str | int]] = [
             ("grpc.service_config", RETRY_POLICY.read_text()),
             ("grpc.max_reconnect_backoff_ms", 2000),
-            # Pings detect a node that has lost its power or its network.
-            ("grpc.keepalive_time_ms", 5000),
-            ("grpc.keepalive_timeout_ms", 5000),
-            ("grpc.http2.ping_timeout_ms", 5000),
+            # Pings detect a node that has lost its power or its network, within 7 s.
+            ("grpc.keepalive_time_ms", 3000),
+            ("grpc.keepalive_timeout_ms", 4000),
+            ("grpc.http2.ping_timeout_ms", 4000),
             ("grpc.http2.max_pings_without_data", 0),
         ]
         if "server_name" in tls:

@@ -204,6 +204,12 @@ fn note_standing(routing: &Routing, node: &Arc<Node>, error: Option<&Error>, kin
         node.rest(pause.max(limits::BACKOFF_MIN));
         return;
     }
+    // The connection may only have reached its maximum age, and the next one can lead to any node.
+    if error.code == codes::STOPPING && routing.is_gateway(node) {
+        node.renew_connections();
+        node.rest(limits::BACKOFF_MIN);
+        return;
+    }
     let says_go = error.code == codes::STOPPING || error.code == codes::NODE_NOT_READY;
     let cannot_serve = kind == Kind::Read && error.stops_all_reads();
     if says_go || cannot_serve {

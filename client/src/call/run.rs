@@ -356,11 +356,12 @@ impl<'a> Attempts<'a> {
         if !self.manner.may_hedge || self.manner.only_node.is_some() {
             return None;
         }
-        Some(now + self.expected.map_or(limits::HEDGE_AFTER_UNKNOWN, |expected| expected.hedge_after))
+        let distance = self.asked.as_ref().map(|node| node.distance()).unwrap_or_default();
+        Some(now + distance + self.expected.map_or(limits::HEDGE_AFTER_UNKNOWN, |expected| expected.hedge_after))
     }
 
     fn note(&self, mut error: Error, node: &Node, kind: Kind) -> Error {
-        error.node = Some(node.address().to_owned());
+        error.node = Some(node.host_and_port().to_owned());
         debug!(
             node = node.address(),
             attempt = self.count,

@@ -152,7 +152,7 @@ impl CountingConnector {
         Self { inner, count: AtomicU64::new(0) }
     }
 
-    fn count(&self) -> u64 {
+    pub fn count(&self) -> u64 {
         self.count.load(Ordering::Relaxed)
     }
 }

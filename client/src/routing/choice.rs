@@ -1,4 +1,4 @@
-//! Node selection: by data centre, then by health state, then the less loaded of two random nodes.
+//! Node selection: the healthy node with the lowest cost.
 
 use std::{sync::Arc, time::Duration};
 
@@ -6,10 +6,15 @@ use tokio::time::Instant;
 
 use super::{
     Routing,
+    cost::{JITTER, Site},
     node::Node,
+    reach::Route,
     standing::{Favour, Trouble},
 };
 use crate::limits;
+
+/// How much farther than every voter a read replica may be, and still serve other sites.
+const REPLICA_MARGIN: Duration = Duration::from_millis(2);
 
 /// The client's current view of a node.
 #[derive(Debug, Clone, PartialEq)]
@@ -30,23 +35,15 @@ pub struct NodeView {
 
 struct Candidate {
     node: Arc<Node>,
-    is_near: bool,
-    leads: bool,
+    cost: Duration,
+    /// It gets calls only if no other node is left.
+    is_reserve: bool,
     favour: Favour,
     /// It refuses connections, or says nothing.
     is_unreachable: bool,
 }
 
 impl Candidate {
-    /// Work that waits there, in units of an ordinary answer.
-    fn cost(&self, now: Instant) -> f64 {
-        // A node that is not slow enough to be out of favour is asked before the leader: one late answer does not keep it
-        // from showing whether there are more.
-        let pace = self.node.pace().map_or(1.0, |pace| pace.ratio_at(now).min(limits::PACE_COST_MAX));
-        let lead = if self.leads { limits::LEADER_COST } else { 1.0 };
-        pace.max(0.01) * (self.node.calls_under_way() + 1) as f64 * lead
-    }
-
     /// Its time out of favour is over. Whether a silent node is back, the watcher finds out: no call has to wait for it.
     fn may_be_tried(&self) -> bool {
         self.favour == Favour::Trial && !self.is_unreachable
@@ -54,9 +51,8 @@ impl Candidate {
 }
 
 impl Routing {
-    /// A node to read from, and not one of `tried` while there is another. Nodes of the own data centre come first; among
-    /// equals, of two at random the one with less to do. With every node out of favour, one that answers before one that is
-    /// silent, and of these the one that returns soonest: a wrong standing delays, it never refuses.
+    /// A node to read from, and not one of `tried` while there is another. If every node is ejected, one that
+    /// responds comes before a silent one, and then the one that returns soonest. So a wrong ejection refuses no call.
     pub fn pick(&self, tried: &[Arc<Node>]) -> Arc<Node> {
         self.note_use();
         let now = Instant::now();
@@ -88,82 +84,83 @@ impl Routing {
     }
 
     fn pick_in_favour(&self, candidates: &[Candidate], tried: &[Arc<Node>], now: Instant) -> Option<Arc<Node>> {
-        for is_near in [true, false] {
-            let here: Vec<&Candidate> = candidates
-                .iter()
-                .filter(|candidate| candidate.is_near == is_near && !is_among(tried, &candidate.node))
-                .collect();
-            // A first attempt may try a node whose time out of favour is over; a second one goes where it is safe.
-            if tried.is_empty()
-                && let Some(candidate) = here.iter().find(|candidate| candidate.may_be_tried())
-            {
-                candidate.node.begin_trial(now);
-                return Some(candidate.node.clone());
-            }
-            let good: Vec<&Candidate> = here.into_iter().filter(|one| one.favour == Favour::Good).collect();
-            if let Some(chosen) = self.less_busy_of_two(&good, now) {
-                return Some(chosen.node.clone());
-            }
+        // Only a first attempt may try a node whose ejection is over.
+        let is_fit = |it: &&Candidate| it.favour == Favour::Good || tried.is_empty() && it.may_be_tried();
+        let fit = candidates.iter().filter(is_fit).filter(|it| !is_among(tried, &it.node));
+        let chosen = fit.min_by_key(|it| (it.is_reserve, it.cost + self.random.jitter(JITTER, 0.0..1.0)))?;
+        if chosen.favour == Favour::Trial {
+            chosen.node.begin_trial(now);
         }
-        None
-    }
-
-    fn less_busy_of_two<'a>(&self, candidates: &[&'a Candidate], now: Instant) -> Option<&'a Candidate> {
-        if candidates.len() < 2 {
-            return candidates.first().copied();
-        }
-        let first = self.random.below(candidates.len());
-        let step = 1 + self.random.below(candidates.len() - 1);
-        let (one, other) = (candidates[first], candidates[(first + step) % candidates.len()]);
-        Some(if one.cost(now) <= other.cost(now) { one } else { other })
+        Some(chosen.node.clone())
     }
 
     /// The usable nodes. If there are none, the members all the same, whose responses are then discarded.
     fn candidates(&self, now: Instant) -> Vec<Candidate> {
         let view = self.view();
-        let mut nodes = self.usable(&view);
-        if nodes.is_empty() {
-            nodes.extend(
-                view.addresses(&self.cluster.seeds).into_iter().map(|(address, site)| (self.node(address), site)),
-            );
+        let mut routes = self.usable(&view);
+        self.keep_at_home(&mut routes);
+        if routes.is_empty() {
+            routes = self.direct(&view);
+            if routes.iter().any(|it| self.site_of(it) == Site::Home) {
+                self.keep_at_home(&mut routes);
+            }
         }
-        nodes
-            .into_iter()
-            .map(|(node, data_centre)| Candidate {
+        let distance = |route: &Route<'_>| route.node.measured().distance(self.site_of(route));
+        // A site without a voter may be a port. A health check over its thin link takes longer than one to any voter.
+        let is_outpost = |route: &Route<'_>| {
+            let voters = || routes.iter().filter(|it| it.member.is_some_and(|it| it.voter));
+            route.member.is_some_and(|it| !it.voter && !view.has_voter_in(&it.data_centre))
+                && self.site_of(route) != Site::Home
+                && voters().filter(|it| it.node.responds()).all(|it| distance(route) > distance(it) + REPLICA_MARGIN)
+        };
+        let candidate = |route: &Route<'_>| {
+            let Route { node, member } = route;
+            let leads = view.leader_address() == Some(member.map_or(node.address(), |it| &it.client_address));
+            Candidate {
+                node: node.clone(),
+                cost: node.measured().cost(self.site_of(route), leads, node.work_in_flight(), now),
+                is_reserve: is_outpost(route),
                 favour: node.favour(now),
                 is_unreachable: node.trouble() == Some(Trouble::Unreachable),
-                is_near: self.is_near(data_centre),
-                leads: view.leader_address() == Some(node.address()),
-                node,
-            })
-            .collect()
+            }
+        };
+        routes.iter().map(candidate).collect()
     }
 
-    fn is_near(&self, data_centre: Option<&str>) -> bool {
-        match (&self.cluster.data_centre, data_centre) {
-            (Some(own), Some(other)) => own == other,
-            _ => false,
+    fn site_of(&self, route: &Route<'_>) -> Site {
+        match (&self.cluster.data_centre, route.member) {
+            (Some(own), Some(member)) if *own == member.data_centre => Site::Home,
+            (Some(_), _) => Site::Away,
+            (None, _) => Site::Any,
         }
     }
 
-    /// Compares a node's pace with that of the others that are not nearer: much slower, and it is out of favour.
+    pub(super) fn keep_at_home(&self, routes: &mut Vec<Route<'_>>) {
+        if self.cluster.reads_only_at_home {
+            routes.retain(|it| self.site_of(it) == Site::Home);
+        }
+    }
+
+    /// Ejects a node that is much slower than the others, apart from its distance and this client's own load.
     pub fn judge_pace(&self, node: &Arc<Node>) {
-        let now = Instant::now();
         let Some(own) = node.pace() else { return };
-        let candidates = self.candidates(now);
-        let Some(this) = candidates.iter().find(|one| Arc::ptr_eq(&one.node, node)) else { return };
-        let mut others: Vec<f64> = candidates
+        let now = Instant::now();
+        let is_slow =
+            own.ratio_at(now) > limits::SLOW_FACTOR && own.latency >= node.distance() + limits::SLOW_LATENCY_MIN;
+        if !is_slow {
+            return node.keeps_pace();
+        }
+        let mut others: Vec<f64> = self
+            .candidates(now)
             .iter()
-            .filter(|one| !Arc::ptr_eq(&one.node, node) && (this.is_near || !one.is_near) && one.favour == Favour::Good)
+            .filter(|one| !Arc::ptr_eq(&one.node, node) && one.favour == Favour::Good)
             .filter_map(|one| Some(one.node.pace()?.ratio_at(now)))
             .collect();
         others.sort_by(f64::total_cmp);
-        let Some(usual) = others.get(others.len().saturating_sub(1) / 2) else { return };
-        let is_slow = own.latency >= limits::SLOW_LATENCY_MIN && own.ratio_at(now) > usual * limits::SLOW_FACTOR;
-        if is_slow {
-            node.fall(Trouble::Slow, Duration::ZERO);
-        } else {
-            node.keeps_pace();
+        match others.get(others.len().saturating_sub(1) / 2) {
+            Some(usual) if own.ratio_at(now) > usual * limits::SLOW_FACTOR => node.fall(Trouble::Slow, Duration::ZERO),
+            Some(_) => node.keeps_pace(),
+            None => {}
         }
     }
 
@@ -204,11 +201,21 @@ mod tests {
         routing::{Cluster, ConnectionSettings, Expected},
     };
 
-    const EXPECTED: Expected = Expected { median: Duration::from_millis(10), hedge_after: Duration::from_millis(30) };
+    const EXPECTED: Expected = Expected {
+        floor: Duration::from_millis(10),
+        median: Duration::from_millis(10),
+        hedge_after: Duration::from_millis(30),
+    };
+    const MS: Duration = Duration::from_millis(1);
 
     /// Nodes "n1:1" to "n5:1", the first of them leading; 1 to 3 stand in "lon", 4 and 5 in "edi"; 5 is
     /// a learner.
     fn five_nodes(own_data_centre: Option<&str>) -> Routing {
+        cluster(own_data_centre, &[("lon", 0), ("lon", 0), ("lon", 0), ("edi", 0), ("edi", 0)], 4)
+    }
+
+    /// Each node has a site, and a round trip in milliseconds.
+    fn cluster(own_data_centre: Option<&str>, nodes: &[(&str, u32)], voters: u64) -> Routing {
         let settings = ConnectionSettings {
             connector: Arc::new(PlaintextLoopback::default()),
             connections_per_node: 1,
@@ -219,13 +226,14 @@ mod tests {
             seeds: vec!["seed:1".to_owned()],
             data_centre: own_data_centre.map(str::to_owned),
             cluster_id: None,
+            reads_only_at_home: false,
         };
         let routing = Routing::new(settings, cluster, Random::new(Some(7)));
         let node = |id: u64| pb::TopologyNode {
             node_id: id,
             client_address: format!("n{id}:1"),
-            data_centre: if id <= 3 { "lon" } else { "edi" }.to_owned(),
-            voter: id != 5,
+            data_centre: nodes[id as usize - 1].0.to_owned(),
+            voter: id <= voters,
             ..Default::default()
         };
         let topology = pb::Topology {
@@ -233,10 +241,15 @@ mod tests {
             leader_id: 1,
             term: 1,
             answered_by: 1,
-            nodes: (1..=5).map(node).collect(),
+            nodes: (1..=nodes.len() as u64).map(node).collect(),
             ..Default::default()
         };
         routing.learn("n1:1", topology);
+        for (id, (_, ms)) in (1..).zip(nodes) {
+            let node = routing.node(&format!("n{id}:1"));
+            node.heard();
+            [4, 1].into_iter().for_each(|round_trips| node.note_check(round_trips * ms * MS, id));
+        }
         routing
     }
 
@@ -262,7 +275,7 @@ mod tests {
         assert_eq!(idle.get("n1:1"), None, "the leader has the writes to do");
         assert!((2..=5).all(|id| idle[&format!("n{id}:1")] > 50), "{idle:?}");
         let _busy: Vec<_> =
-            (2..=5).flat_map(|id| vec![routing.node(&format!("n{id}:1")); 3]).map(|n| n.begin()).collect();
+            (2..=5).flat_map(|id| vec![routing.node(&format!("n{id}:1")); 40]).map(|n| n.begin()).collect();
         assert!(picks(&routing, 100).contains_key("n1:1"));
     }
 
@@ -278,16 +291,64 @@ mod tests {
         assert!(far.keys().all(|address| !near.contains_key(address)), "{far:?}");
     }
 
+    /// Each node's reads in two seconds. It serves one each millisecond, and each caller has one in flight.
+    async fn served(routing: &Routing, callers: usize) -> Vec<usize> {
+        let nodes = Vec::from_iter(routing.nodes_now().iter().map(|_| tokio::sync::Mutex::new(0)));
+        let until = Instant::now() + 2000 * MS;
+        let caller = async |_| {
+            while Instant::now() < until {
+                let node = routing.pick(&[]);
+                let call = node.begin().timed(Some(Expected { floor: MS, ..EXPECTED }));
+                tokio::time::sleep(node.distance()).await;
+                let mut count = nodes[node.address()[1..2].parse::<usize>().unwrap() - 1].lock().await;
+                tokio::time::sleep(MS).await;
+                *count += 1;
+                call.answered();
+                routing.judge_pace(&node);
+                assert_eq!(node.trouble(), None, "a busy node is not slow");
+            }
+        };
+        futures::future::join_all((0..callers).map(caller)).await;
+        nodes.into_iter().map(|it| it.into_inner()).collect()
+    }
+
     #[tokio::test(start_paused = true)]
-    async fn of_two_nodes_the_one_with_more_calls_under_way_or_a_slower_pace_is_passed_over() {
-        let routing = five_nodes(Some("edi"));
-        let (busy, other) = (routing.node("n4:1"), routing.node("n5:1"));
-        let calls: Vec<_> = (0..3).map(|_| busy.begin()).collect();
-        assert_eq!(picks(&routing, 50), BTreeMap::from([("n5:1".to_owned(), 50)]));
-        drop(calls);
-        answers_in(&other, Duration::from_millis(18)).await;
-        answers_in(&busy, Duration::from_millis(10)).await;
-        assert_eq!(picks(&routing, 50), BTreeMap::from([("n4:1".to_owned(), 50)]));
+    async fn an_idle_home_node_answers_and_a_busy_one_shares_its_load() {
+        for (home, index) in [("lon", 0), ("man", 1)] {
+            let sites = ["lon", "man", "edi"].map(|site| (site, if site == home { 0 } else { 10 }));
+            let mut routing = cluster(Some(home), &sites, 3);
+            let busy = served(&routing, 96).await;
+            assert!(busy.iter().all(|count| *count > 1700), "{home}: {busy:?}");
+            tokio::time::advance(1000 * MS).await;
+            let idle = served(&routing, 2).await;
+            assert_eq!(idle.iter().sum::<usize>(), idle[index], "{home}: {idle:?}");
+            routing.cluster.reads_only_at_home = true;
+            let strict = served(&routing, 96).await;
+            assert_eq!(strict.iter().sum::<usize>(), strict[index], "{home}: {strict:?}");
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_busy_leader_gives_way_before_a_busy_follower() {
+        let at_home = async |home, sites: [(&str, u32); 3], index: usize| {
+            let counts = served(&cluster(Some(home), &sites, 3), 10).await;
+            counts[index] == counts.iter().sum::<usize>()
+        };
+        assert!(at_home("man", [("lon", 10), ("man", 0), ("edi", 10)], 1).await);
+        assert!(!at_home("lon", [("lon", 0), ("man", 10), ("edi", 10)], 0).await);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_replica_behind_a_thin_link_serves_only_its_own_site_while_another_node_can() {
+        let routing = cluster(Some("lon"), &[("lon", 0), ("man", 10), ("edi", 10), ("dover", 25), ("cdf", 10)], 3);
+        let counts = served(&routing, 300).await;
+        assert!(counts[3] == 0 && counts[4] > 1700, "{counts:?}");
+        for id in [1, 2, 3, 5] {
+            routing.node(&format!("n{id}:1")).fall(Trouble::NotServing, Duration::ZERO);
+        }
+        assert_eq!(routing.pick(&[]).address(), "n4:1");
+        let at_port = cluster(Some("dover"), &[("lon", 25), ("man", 35), ("edi", 35), ("dover", 0)], 3);
+        assert_eq!(served(&at_port, 4).await[..3], [0; 3]);
     }
 
     #[tokio::test(start_paused = true)]
@@ -310,8 +371,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_far_node_is_not_slow_for_being_far() {
-        let routing = five_nodes(Some("lon"));
-        for (id, millis) in [(2, 1), (3, 1), (4, 40), (5, 40)] {
+        let routing = cluster(None, &[("lon", 0), ("lon", 0), ("lon", 0), ("edi", 200), ("edi", 200)], 5);
+        for (id, millis) in [(2, 10), (3, 10), (4, 210), (5, 210)] {
             answers_in(&routing.node(&format!("n{id}:1")), Duration::from_millis(millis)).await;
         }
         let far = routing.node("n5:1");

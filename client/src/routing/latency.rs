@@ -1,8 +1,9 @@
-//! Read latency per method. It is the baseline for each node's relative latency, and it sets the hedge delay.
+//! Read latency per method, without the round trip. It is the baseline for each node's relative latency, and it sets the hedge delay.
 
 use std::{collections::BTreeMap, time::Duration};
 
 use parking_lot::Mutex;
+use tokio::time::Instant;
 
 use crate::limits;
 
@@ -10,10 +11,14 @@ use crate::limits;
 const PER_OCTAVE: f64 = 4.0;
 /// From a microsecond to two minutes.
 const BUCKETS: usize = 108;
+/// The floor covers one or two such periods, so that a long burst does not raise it.
+const FLOOR_PERIOD: Duration = Duration::from_secs(300);
 
 /// What is known of a method's latency.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Expected {
+    /// The lowest, which includes no queueing.
+    pub floor: Duration,
     pub median: Duration,
     /// An attempt that has not answered by then is hedged.
     pub hedge_after: Duration,
@@ -40,18 +45,23 @@ struct Histogram {
     counts: [u32; BUCKETS],
     total: u32,
     since_reckoned: u32,
+    /// Of the last period and of this one.
+    lowest: [Duration; 2],
+    period_began: Instant,
     expected: Option<Expected>,
 }
 
 impl Default for Histogram {
     fn default() -> Self {
-        Self { counts: [0; BUCKETS], total: 0, since_reckoned: 0, expected: None }
+        let (lowest, period_began) = ([Duration::MAX; 2], Instant::now());
+        Self { counts: [0; BUCKETS], total: 0, since_reckoned: 0, lowest, period_began, expected: None }
     }
 }
 
 impl Histogram {
     fn note(&mut self, latency: Duration) {
         self.counts[bucket(latency)] += 1;
+        self.lowest[1] = self.lowest[1].min(latency);
         self.total += 1;
         self.since_reckoned += 1;
         if self.total >= limits::LATENCY_SAMPLES_MAX {
@@ -62,6 +72,9 @@ impl Histogram {
         if self.total >= limits::LATENCY_SAMPLES_MIN && self.since_reckoned >= limits::LATENCY_SAMPLES_MIN {
             self.since_reckoned = 0;
             self.expected = Some(self.reckon());
+            if self.period_began.elapsed() >= FLOOR_PERIOD {
+                (self.lowest, self.period_began) = ([self.lowest[1], Duration::MAX], Instant::now());
+            }
         }
     }
 
@@ -71,7 +84,8 @@ impl Histogram {
         let median = self.quantile(0.5);
         let bound = median.saturating_mul(limits::HEDGE_MEDIANS_MAX);
         let hedge_after = self.quantile(limits::HEDGE_QUANTILE).min(bound);
-        Expected { median, hedge_after: hedge_after.clamp(limits::HEDGE_AFTER_MIN, limits::HEDGE_AFTER_MAX) }
+        let floor = self.lowest[0].min(self.lowest[1]);
+        Expected { floor, median, hedge_after: hedge_after.clamp(limits::HEDGE_AFTER_MIN, limits::HEDGE_AFTER_MAX) }
     }
 
     fn quantile(&self, share: f64) -> Duration {

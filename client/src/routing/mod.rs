@@ -4,9 +4,11 @@
 //! reports the result, and picks another node for its next attempt.
 
 mod choice;
+mod cost;
 mod identity;
 mod latency;
 mod node;
+mod paths;
 pub(crate) mod progress;
 mod reach;
 mod standing;
@@ -30,11 +32,11 @@ use tokio::{
 };
 
 pub use self::{choice::NodeView, standing::Trouble, topology::TopologyView};
-use self::{identity::Seeds, node::Said};
+use self::{identity::Seeds, node::Said, paths::Paths};
 pub(crate) use self::{
     identity::{is_same_cluster, separate_cluster},
     latency::{Expected, Latencies},
-    node::Node,
+    node::{Batched, Node},
     standing::pause,
     watcher::Watcher,
 };
@@ -54,6 +56,8 @@ pub(crate) struct Cluster {
     pub seeds: Vec<String>,
     /// Reads prefer nodes of this data centre.
     pub data_centre: Option<String>,
+    /// They use no other.
+    pub reads_only_at_home: bool,
     /// No call goes to another cluster than this.
     pub cluster_id: Option<String>,
 }
@@ -64,6 +68,7 @@ pub(crate) struct Routing {
     cluster: Cluster,
     /// By address; a node stays for as long as the topology or the seeds name it.
     nodes: Mutex<BTreeMap<String, Arc<Node>>>,
+    paths: Mutex<Paths>,
     view: watch::Sender<Arc<TopologyView>>,
     seeds: watch::Sender<Seeds>,
     /// Set once most seeds have named the adopted cluster.
@@ -84,6 +89,7 @@ impl Routing {
             settings,
             cluster,
             nodes: Mutex::new(BTreeMap::new()),
+            paths: Mutex::default(),
             view: watch::Sender::new(Arc::new(TopologyView::default())),
             seeds: watch::Sender::default(),
             had_seed_majority: AtomicBool::new(false),
@@ -116,6 +122,11 @@ impl Routing {
 
     /// The node at `address`, whether or not the topology names it.
     pub fn node(&self, address: &str) -> Arc<Node> {
+        if node::is_path(address) {
+            let path = self.paths().into_iter().find(|it| it.address() == address);
+            // A closed path is not kept.
+            return path.unwrap_or_else(|| Arc::new(Node::new(address, &self.settings)));
+        }
         let mut nodes = self.nodes.lock();
         match nodes.get(address) {
             Some(node) => node.clone(),
@@ -161,6 +172,7 @@ impl Routing {
     /// The next calls get new connections; those under way keep theirs to their end.
     pub fn renew_connections(&self) {
         self.nodes.lock().values().for_each(|node| node.renew_connections());
+        self.paths().iter().for_each(|node| node.renew_connections());
         self.view.send_modify(|view| *view = Arc::new(view.without_refusals()));
     }
 
@@ -177,7 +189,7 @@ impl Routing {
 
     /// A look at the node at `address` found no cluster.
     fn note_failed_look(&self, address: &str, mut why: Error) {
-        why.node = Some(address.to_owned());
+        why.node = Some(node::host_and_port(address).to_owned());
         *self.failed_look.lock() = Some(why);
     }
 
@@ -190,9 +202,9 @@ impl Routing {
         }
     }
 
-    /// False while a cluster's name is configured and no node of it has answered.
+    /// False while calls depend on the topology, and no node has sent one.
     pub fn has_found_cluster(&self) -> bool {
-        self.cluster.cluster_id.is_none() || self.view().topology().is_some()
+        self.cluster.cluster_id.is_none() && !self.cluster.reads_only_at_home || self.view().topology().is_some()
     }
 
     /// Waits until the seeds agree on a cluster, and fails if no call may be sent.
@@ -204,6 +216,13 @@ impl Routing {
             self.check_seeds().and(found)?;
         }
         let view = self.view();
+        if let Some(home) = self.cluster.data_centre.as_ref().filter(|_| self.cluster.reads_only_at_home)
+            && view.members().iter().all(|it| it.data_centre != *home)
+        {
+            return Err(Error::configuration(format!(
+                "reads must stay in the data centre '{home}', which has no node"
+            )));
+        }
         let mut members = view.topology().into_iter().flat_map(|topology| &topology.nodes).peekable();
         let are_foreign =
             members.peek().is_some() && members.all(|one| self.is_foreign_node(&self.node(&one.client_address)));
@@ -239,7 +258,10 @@ impl Routing {
 
     /// How many nodes a call can go to.
     pub fn node_count(&self) -> usize {
-        self.usable(&self.view()).len().max(1)
+        let view = self.view();
+        let mut routes = self.usable(&view);
+        self.keep_at_home(&mut routes);
+        routes.len().max(1)
     }
 
     /// Follows what a refusing node says about who leads.

@@ -17,6 +17,7 @@ use tracing::info;
 
 use super::{
     ConnectionSettings,
+    cost::Measured,
     latency::Expected,
     progress::Progress,
     standing::{Favour, Standing, Trouble},
@@ -26,6 +27,17 @@ use crate::{
     limits, metric,
     multiplex::{Connection, CountingConnector},
 };
+
+/// Separates a path's number from the address of its gateway.
+const PATH_MARK: char = '#';
+
+pub(super) fn is_path(address: &str) -> bool {
+    address.contains(PATH_MARK)
+}
+
+pub(super) fn host_and_port(address: &str) -> &str {
+    address.split_once(PATH_MARK).map_or(address, |it| it.0)
+}
 
 /// A node that calls can be sent to. Connections open at first use.
 pub(crate) struct Node {
@@ -41,6 +53,8 @@ pub(crate) struct Node {
     spare: Mutex<Option<Channel>>,
     next: AtomicUsize,
     under_way: AtomicUsize,
+    /// The queries of batches that wait for it.
+    batched: AtomicUsize,
     state: Mutex<State>,
     said: Mutex<Said>,
     lost: Notify,
@@ -71,6 +85,9 @@ struct State {
     pace: Option<Pace>,
     /// The latency of its last health check, or of a faster call since. Zero until it is measured.
     round_trip: Duration,
+    measured: Measured,
+    /// The member that responded to the last health check, and the count of connections by then.
+    checked: (u64, u64),
     /// Its last word, whatever it was.
     heard_at: Option<Instant>,
     /// When a call last began there, or was given up without a word.
@@ -80,7 +97,7 @@ struct State {
 /// How fast it answers reads, smoothed over its last answers.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct Pace {
-    /// As a multiple of what the methods called take in the median over all nodes.
+    /// The time on the node per call in flight, as a multiple of the usual latency at its distance.
     pub ratio: f64,
     pub latency: Duration,
     at: Instant,
@@ -116,10 +133,13 @@ impl Node {
             spare: Mutex::default(),
             next: AtomicUsize::new(0),
             under_way: AtomicUsize::new(0),
+            batched: AtomicUsize::new(0),
             state: Mutex::new(State {
                 standing: Standing::default(),
                 pace: None,
                 round_trip: Duration::ZERO,
+                measured: Measured::default(),
+                checked: (0, 0),
                 heard_at: None,
                 asked_at: None,
             }),
@@ -129,8 +149,20 @@ impl Node {
         }
     }
 
+    /// One connection to the gateway at `address`.
+    pub fn path(address: &str, number: usize, settings: &ConnectionSettings) -> Self {
+        let settings = ConnectionSettings { connections_per_node: 1, ..settings.clone() };
+        Self::new(&format!("{address}{PATH_MARK}{number}"), &settings)
+    }
+
+    /// It identifies the node, so that of a path ends with its number.
     pub fn address(&self) -> &str {
         &self.address
+    }
+
+    /// The address that is dialled.
+    pub fn host_and_port(&self) -> &str {
+        host_and_port(&self.address)
     }
 
     /// The channel of [`Self::connection`].
@@ -162,7 +194,8 @@ impl Node {
     /// The connection that a sign of life is asked for over. Usually one of the calls', so that one without another end is
     /// found; behind very many calls the question would wait, and a node that works would be taken for lost.
     pub fn channel_for_look(&self) -> Channel {
-        if self.calls_under_way() < limits::LOOK_ALONE_FROM {
+        // Through a balancer, another connection would reach another node.
+        if self.calls_under_way() < limits::LOOK_ALONE_FROM || is_path(&self.address) {
             return self.channel();
         }
         self.spare.lock().get_or_insert_with(|| self.open()).clone()
@@ -173,8 +206,32 @@ impl Node {
         at_least.max(self.state.lock().round_trip * limits::TIMEOUT_ROUND_TRIPS)
     }
 
-    pub fn set_round_trip(&self, latency: Duration) {
-        self.state.lock().round_trip = latency.min(limits::ROUND_TRIP_MAX);
+    /// `member` has responded to a health check.
+    pub fn note_check(&self, latency: Duration, member: u64) {
+        let mut state = self.state.lock();
+        state.round_trip = latency.min(limits::ROUND_TRIP_MAX);
+        if std::mem::replace(&mut state.checked, (member, self.connects.count())).0 != member {
+            state.measured = Measured::default();
+        }
+        state.measured.note_check(latency);
+    }
+
+    /// True if its distance is unknown, or if it is a path that may lead to another member since its last check.
+    pub fn is_unmeasured(&self) -> bool {
+        let state = self.state.lock();
+        let has_moved = is_path(&self.address) && state.checked.1 != self.connects.count();
+        state.checked.0 != 0
+            && state.standing.trouble().is_none()
+            && (state.measured.round_trip().is_none() || has_moved)
+    }
+
+    pub(super) fn measured(&self) -> Measured {
+        self.state.lock().measured
+    }
+
+    /// Its round trip without queueing; zero until that is measured.
+    pub fn distance(&self) -> Duration {
+        self.state.lock().measured.round_trip().unwrap_or_default()
     }
 
     /// Further calls get new connections; those under way keep theirs to their end.
@@ -186,7 +243,7 @@ impl Node {
 
     fn open(&self) -> Channel {
         // The scheme says "no TLS by tonic": whatever security there is lies in the connector.
-        let uri = format!("http://{}", self.address);
+        let uri = format!("http://{}", self.host_and_port());
         let endpoint = Endpoint::from_shared(uri).unwrap_or_else(|_| {
             // Addresses out of a topology are not ours to choose; one that is no authority fails in its connector.
             Endpoint::from_static("http://invalid.invalid")
@@ -200,7 +257,7 @@ impl Node {
             .keep_alive_while_idle(true)
             .connect_with_connector_lazy(ConnectService {
                 connector: self.settings.connector.clone(),
-                address: self.address.clone(),
+                address: self.host_and_port().into(),
                 timeout: self.settings.connect_timeout,
                 received: self.received.clone(),
                 timed_out_at: Arc::default(),
@@ -209,9 +266,21 @@ impl Node {
 
     /// Counts a call as under way until the guard goes.
     pub fn begin(self: &Arc<Self>) -> UnderWay {
+        let ahead = self.work_in_flight();
         self.under_way.fetch_add(1, Ordering::Relaxed);
         self.state.lock().asked_at = Some(Instant::now());
-        UnderWay { node: self.clone(), began: Instant::now(), answered: false, expected: None }
+        UnderWay { node: self.clone(), began: Instant::now(), ahead, answered: false, expected: None }
+    }
+
+    /// Counts a query of a batch until the guard goes.
+    pub fn add_to_batch(self: &Arc<Self>) -> Batched {
+        self.batched.fetch_add(1, Ordering::Relaxed);
+        Batched(self.clone())
+    }
+
+    /// Calls and the queries of batches.
+    pub fn work_in_flight(&self) -> usize {
+        self.calls_under_way() + self.batched.load(Ordering::Relaxed)
     }
 
     pub fn calls_under_way(&self) -> usize {
@@ -311,6 +380,7 @@ impl Node {
             if state.standing.fall(trouble, at_least, now) {
                 // Whoever tries it later judges it by what it does then.
                 state.pace = None;
+                state.measured.forget_queue();
             }
         });
     }
@@ -368,7 +438,7 @@ impl Node {
         if before != after {
             match after {
                 Some(trouble) => {
-                    counter!(metric::EJECTIONS, "node" => self.address.to_string(), "reason" => trouble.name())
+                    counter!(metric::EJECTIONS, "node" => self.host_and_port().to_owned(), "reason" => trouble.name())
                         .increment(1);
                     info!(node = self.address(), reason = trouble.name(), "node ejected");
                 }
@@ -379,10 +449,21 @@ impl Node {
     }
 }
 
+/// See [`Node::add_to_batch`].
+pub(crate) struct Batched(Arc<Node>);
+
+impl Drop for Batched {
+    fn drop(&mut self) {
+        self.0.batched.fetch_sub(1, Ordering::Relaxed);
+    }
+}
+
 /// A call under way at a node.
 pub(crate) struct UnderWay {
     node: Arc<Node>,
     began: Instant,
+    /// The node's work in flight when it began.
+    ahead: usize,
     answered: bool,
     /// Set for calls whose time says something of the node's pace.
     expected: Option<Expected>,
@@ -403,12 +484,13 @@ impl UnderWay {
         self.expected = None;
     }
 
-    /// The node answered; its latency.
+    /// The node answered. Returns the latency without the round trip.
     pub fn answered(mut self) -> Duration {
         self.answered = true;
         let (latency, mut state) = (self.began.elapsed(), self.node.state.lock());
         state.round_trip = state.round_trip.min(latency);
-        latency
+        state.measured.note_response(latency);
+        latency.saturating_sub(state.measured.round_trip().unwrap_or_default())
     }
 }
 
@@ -419,15 +501,19 @@ impl Drop for UnderWay {
             self.node.state.lock().asked_at = Some(Instant::now());
         }
         let Some(expected) = self.expected else { return };
-        let latency = self.began.elapsed();
-        let ratio = latency.as_secs_f64() / expected.median.as_secs_f64().max(1e-6);
+        let (latency, distance) = (self.began.elapsed(), self.node.distance());
+        let on_node = latency.saturating_sub(distance);
+        let ratio = on_node.as_secs_f64() / (expected.median + distance).as_secs_f64().max(1e-6);
         // A call given up says only that it would have taken longer; one that hardly began, nothing.
         let ratio = match self.answered {
             true => ratio,
-            false if latency > expected.hedge_after => ratio.max(limits::OVERTAKEN_RATIO),
+            false if on_node > expected.hedge_after => ratio.max(limits::OVERTAKEN_RATIO),
             false => return,
         };
-        self.node.change(|state, now| state.pace = Some(Pace::after(state.pace, latency, ratio, now)));
+        self.node.change(|state, now| {
+            state.pace = Some(Pace::after(state.pace, latency, ratio / (self.ahead + 1) as f64, now));
+            state.measured.note_read(on_node.saturating_sub(expected.floor), self.ahead, now);
+        });
     }
 }
 
@@ -446,7 +532,8 @@ mod tests {
         Arc::new(Node::new("127.0.0.1:1", &settings))
     }
 
-    const EXPECTED: Expected = Expected { median: Duration::from_millis(10), hedge_after: Duration::from_millis(30) };
+    const EXPECTED: Expected =
+        Expected { floor: Duration::ZERO, median: Duration::from_millis(10), hedge_after: Duration::from_millis(30) };
 
     #[tokio::test(start_paused = true)]
     async fn a_call_that_a_hedge_overtook_counts_for_the_pace_of_its_node() {

@@ -3,15 +3,22 @@
 //! Behind a load balancer or tunnel, the members' own addresses are unreachable. A seed that is not a member's address
 //! but leads to the cluster is a *gateway*. Gateways take the calls while no member is healthy at its own address.
 
-use std::sync::Arc;
+use std::{collections::BTreeMap, sync::Arc};
 
 use alert_proto::v1 as pb;
 
 use super::{Node, Routing, TopologyView};
 use crate::error::Error;
 
+/// A way to reach a member.
+pub(super) struct Route<'a> {
+    pub node: Arc<Node>,
+    /// `None` for a seed before there is a topology.
+    pub member: Option<&'a pb::TopologyNode>,
+}
+
 impl Routing {
-    /// The members and the seeds.
+    /// The members, the seeds and the paths through them.
     pub fn known_nodes(&self) -> Vec<Arc<Node>> {
         let view = self.view();
         let seeds = &self.cluster.seeds;
@@ -19,34 +26,58 @@ impl Routing {
         addresses.extend(seeds.iter().map(String::as_str));
         addresses.sort_unstable();
         addresses.dedup();
-        addresses.into_iter().map(|address| self.node(address)).collect()
+        addresses.into_iter().map(|address| self.node(address)).chain(self.paths()).collect()
     }
 
     /// What `node` last said, if it still responds and belongs to this cluster.
-    fn said_by(&self, node: &Node) -> Option<Arc<pb::Topology>> {
+    pub(super) fn said_by(&self, node: &Node) -> Option<Arc<pb::Topology>> {
         node.said().topology().filter(|said| node.responds() && !self.is_foreign_topology(said))
     }
 
-    /// Each gateway, with the id of the member that last responded through it.
-    fn gateways(&self, view: &TopologyView) -> Vec<(Arc<Node>, u64)> {
-        let Some(topology) = view.topology() else { return Vec::new() };
-        let is_member = |seed: &String| topology.nodes.iter().any(|member| member.client_address == *seed);
-        let others = self.cluster.seeds.iter().filter(|seed| !is_member(seed)).map(|seed| self.node(seed));
-        others.filter_map(|node| self.said_by(&node).map(|said| (node, said.answered_by))).collect()
+    /// The seeds that are no member's address.
+    pub(super) fn other_seeds(&self, view: &TopologyView) -> Vec<Arc<Node>> {
+        let is_member = |seed: &String| view.members().iter().any(|member| member.client_address == *seed);
+        let others = self.cluster.seeds.iter().filter(|seed| view.topology().is_some() && !is_member(seed));
+        others.map(|seed| self.node(seed)).collect()
     }
 
-    /// The nodes that a call may go to, each with its data centre where that is known. Empty only if every member's
-    /// address now leads to another cluster.
-    pub(super) fn usable<'a>(&'a self, view: &'a TopologyView) -> Vec<(Arc<Node>, Option<&'a str>)> {
-        let members = view.addresses(&self.cluster.seeds).into_iter().map(|(address, site)| (self.node(address), site));
-        let mut usable: Vec<_> = members.filter(|(node, _)| !self.is_foreign_node(node)).collect();
-        if usable.iter().any(|(node, _)| node.responds() && node.trouble().is_none()) {
+    /// Each path and gateway, with the id of the member that last responded through it.
+    fn gateways(&self, view: &TopologyView) -> Vec<(Arc<Node>, u64)> {
+        let all = self.paths().into_iter().chain(self.other_seeds(view));
+        all.filter_map(|node| self.said_by(&node).map(|said| (node, said.answered_by))).collect()
+    }
+
+    pub fn is_gateway(&self, node: &Node) -> bool {
+        self.gateways(&self.view()).iter().any(|(gateway, _)| gateway.address() == node.address())
+    }
+
+    /// The members at their own addresses, or the seeds before there is a topology.
+    pub(super) fn direct<'a>(&self, view: &'a TopologyView) -> Vec<Route<'a>> {
+        let member_at = |address| view.members().iter().find(|it| it.client_address == address);
+        let addresses = view.addresses(&self.cluster.seeds).into_iter();
+        addresses.map(|(address, _)| Route { node: self.node(address), member: member_at(address) }).collect()
+    }
+
+    /// The routes that a call may take. Empty only if every member's address now leads to another cluster.
+    pub(super) fn usable<'a>(&self, view: &'a TopologyView) -> Vec<Route<'a>> {
+        let mut usable = self.direct(view);
+        usable.retain(|it| !self.is_foreign_node(&it.node));
+        if usable.iter().any(|it| it.node.responds() && it.node.trouble().is_none()) {
             return usable;
         }
-        let gateways = self.gateways(view);
+        let mut gateways = self.gateways(view);
         if !gateways.is_empty() {
-            usable.retain(|(node, _)| node.responds());
-            usable.extend(gateways.into_iter().map(|(node, _)| (node, None)));
+            usable.retain(|it| it.node.responds());
+        }
+        gateways.sort_by_cached_key(|(node, _)| node.trouble().is_some());
+        // A member with more routes than the others would get more than its share.
+        let mut counts = BTreeMap::<u64, usize>::new();
+        for (node, id) in gateways {
+            let count = counts.entry(id).or_default();
+            *count += 1;
+            if *count <= self.settings.connections_per_node {
+                usable.push(Route { node, member: view.members().iter().find(|it| it.node_id == id) });
+            }
         }
         usable
     }
@@ -75,7 +106,7 @@ impl Routing {
 
     /// Reconnects if `node` is a gateway, because the member behind it does not serve.
     pub(super) fn redial_gateway(&self, node: &Node) {
-        if self.gateways(&self.view()).iter().any(|(gateway, _)| gateway.address() == node.address()) {
+        if self.is_gateway(node) {
             node.renew_connections();
         }
     }

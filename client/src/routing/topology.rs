@@ -83,6 +83,14 @@ impl TopologyView {
         if named.is_empty() { seeds.iter().map(|seed| (seed.as_str(), None)).collect() } else { named }
     }
 
+    pub(super) fn members(&self) -> &[pb::TopologyNode] {
+        self.topology.as_ref().map_or(&[], |topology| &topology.nodes)
+    }
+
+    pub(super) fn has_voter_in(&self, data_centre: &str) -> bool {
+        self.members().iter().any(|it| it.voter && it.data_centre == data_centre)
+    }
+
     /// The view after a node's answer; `None` when what is known is better.
     pub(super) fn with_answer(&self, answer: pb::Topology, now: Instant) -> Option<Self> {
         if answer.nodes.is_empty() {

@@ -71,6 +71,9 @@ async fn watch(routing: Arc<Routing>) {
             ask_all_at = now + next_round(&routing);
         }
         let is_busy = routing.unused_for() < limits::BUSY_FOR;
+        if is_busy {
+            routing.tend_paths(now);
+        }
         for node in routing.known_nodes() {
             // A distant node is checked less often, as its timeout is longer.
             let spacing = (node.timeout(limits::LOOK_TIMEOUT) - limits::LOOK_TIMEOUT) / 4;
@@ -79,6 +82,10 @@ async fn watch(routing: Arc<Routing>) {
                 checked_at.insert(node.address().to_owned(), now);
                 looks.push(look(node));
             }
+        }
+        if asks_all {
+            // Closed paths never return.
+            checked_at.retain(|_, at| *at == now);
         }
         let mut wake = if is_busy { ask_all_at.min(now + limits::LOOK_INTERVAL / 2) } else { ask_all_at };
         routing.watcher_rests.store(!is_busy, Ordering::Relaxed);
@@ -92,6 +99,10 @@ async fn watch(routing: Arc<Routing>) {
                         overdue.push(late.map(move |answer| Seen { node, sent_at, answer: answer.ok() }));
                     }
                     take_in(&routing, seen);
+                    // A new member gets no reads before its first check.
+                    if routing.known_nodes().iter().any(|node| !checked_at.contains_key(node.address())) {
+                        break;
+                    }
                 }
                 Some(seen) = overdue.next(), if !overdue.is_empty() => {
                     has_overdue.remove(seen.node.address());
@@ -126,7 +137,8 @@ fn next_round(routing: &Routing) -> Duration {
 /// be found out only by the call that then has to wait for it.
 fn needs_look(node: &Node, is_busy: bool, now: Instant) -> bool {
     let heard_lately = node.heard_at().is_some_and(|heard| now.duration_since(heard) < limits::LOOK_INTERVAL);
-    !heard_lately && (is_busy || node.trouble().is_some() || node.owes_a_word(limits::LOOK_INTERVAL, now))
+    is_busy && node.is_unmeasured()
+        || !heard_lately && (is_busy || node.trouble().is_some() || node.owes_a_word(limits::LOOK_INTERVAL, now))
 }
 
 /// Also returns the request if it is overdue.
@@ -171,7 +183,7 @@ fn take_in(routing: &Routing, seen: Seen) {
     }
     match answer {
         Some(Ok(topology)) => {
-            node.set_round_trip(sent_at.elapsed());
+            node.note_check(sent_at.elapsed(), topology.answered_by);
             match why_not_read_from(&topology) {
                 None if routing.is_foreign_topology(&topology) => {
                     // A load balancer may choose a node of the right cluster next time.

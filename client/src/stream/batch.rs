@@ -1,4 +1,4 @@
-//! Batch search: many queries, such as a passenger list, in one stream.
+//! Batch search: many queries, such as a passenger list, in few streams.
 
 use std::sync::Arc;
 
@@ -11,8 +11,10 @@ use prost::Message;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming, transport::Channel};
 
-use super::duplex::{
-    Answered, Answers, Duplex, {self},
+use super::{
+    course::Course,
+    duplex::{self, Answered, Answers, Duplex},
+    spread,
 };
 use crate::{
     AlertClient,
@@ -41,8 +43,8 @@ pub struct BatchAnswer {
 }
 
 impl AlertClient {
-    /// Runs many searches in one stream. Each query gets one result, in any order, with the caller's key. Keys must be
-    /// unique in the batch. A query above 512 KiB is not sent and gets the error `REQUEST`.
+    /// Runs many searches, on several nodes if that is faster. Each query gets one result, in any order, with the caller's
+    /// key. Keys must be unique in the batch. A query above 512 KiB is not sent and gets the error `REQUEST`.
     ///
     /// `queries` is read only as fast as results arrive. If a connection is lost, the unanswered queries are resent to
     /// another node under the same `search_id`. They count against the agreement's quota again. The batch also leaves a
@@ -58,11 +60,16 @@ impl AlertClient {
         let BatchOptions { mut context, mut read, max_candidates } = options;
         fill_context(&mut context, self.defaults(), self.routing().random());
         let demand = fill_read(&mut read, self.defaults(), self.session());
-        duplex::start(self.clone(), Batch { context, read, max_candidates }, demand, queries)
+        let (course, batch) = (Course::new(self.clone(), demand), Batch { context, read, max_candidates });
+        match self.defaults().only_node {
+            Some(_) => duplex::start(course, batch, queries),
+            None => spread::start(course, batch, Box::pin(queries)),
+        }
     }
 }
 
-struct Batch {
+#[derive(Clone)]
+pub(super) struct Batch {
     context: Option<pb::CallContext>,
     read: Option<pb::ReadOptions>,
     max_candidates: u32,

@@ -4,6 +4,7 @@ use std::{slice, sync::Arc, time::Duration};
 
 use alert_proto::v1 as pb;
 use metrics::counter;
+use parking_lot::Mutex;
 use tokio::time::sleep;
 
 use crate::{
@@ -17,7 +18,11 @@ use crate::{
     session::{Demand, Mark},
 };
 
+/// The node on which one stream of a batch begins, and then the one that it has moved to.
+pub(super) type Place = Arc<Mutex<Arc<Node>>>;
+
 /// What a stream keeps while its connections come and go.
+#[derive(Clone)]
 pub(super) struct Course {
     pub client: AlertClient,
     /// The span in which the stream was started.
@@ -29,12 +34,13 @@ pub(super) struct Course {
     tried: Vec<Arc<Node>>,
     /// Connections lost since then.
     failures: u32,
+    pub place: Option<Place>,
 }
 
 impl Course {
     pub fn new(client: AlertClient, demand: Demand) -> Self {
         let mark = client.session().mark();
-        Self { headers: client.headers(), client, demand, mark, tried: Vec::new(), failures: 0 }
+        Self { headers: client.headers(), client, demand, mark, tried: Vec::new(), failures: 0, place: None }
     }
 
     /// The whole stream gives up when nothing moves for this long.
@@ -52,6 +58,12 @@ impl Course {
     /// The node for the next connection: with `to_leader` the one that leads, where that is known.
     pub fn choose(&self, to_leader: bool) -> Arc<Node> {
         let routing = self.client.routing();
+        if let Some(mut place) = self.place.as_ref().map(|it| it.lock()) {
+            if self.failures > 0 {
+                *place = routing.pick(&self.tried);
+            }
+            return place.clone();
+        }
         match &self.client.defaults().only_node {
             Some(address) => routing.node(address),
             None if to_leader => routing.leader().unwrap_or_else(|| routing.pick(&self.tried)),
@@ -106,7 +118,7 @@ impl Course {
         } else if reads && error.stops_all_reads() {
             node.fall(Trouble::NotServing, pause);
         }
-        error.node = Some(node.address().to_owned());
+        error.node = Some(node.host_and_port().to_owned());
         self.tried.push(node);
     }
 

@@ -26,7 +26,7 @@ use tonic::{Request, Response, Status, Streaming, transport::Channel};
 use tracing::debug;
 
 use super::course::Course;
-use crate::{AlertClient, codes, error::Error, limits, routing::Node, session::Demand};
+use crate::{codes, error::Error, limits, routing::Node};
 
 /// Messages on their way into a connection; what waits behind them is in the window.
 const MESSAGES_QUEUED: usize = 2;
@@ -114,6 +114,10 @@ impl<T> Stream for Answers<T> {
 }
 
 impl<T> Answers<T> {
+    pub(super) fn new(receiver: mpsc::Receiver<Result<T, Error>>, task: JoinHandle<()>, writes: bool) -> Self {
+        Self { receiver, task: Some(task), writes }
+    }
+
     /// Returns the next response, or `None` after the last.
     pub async fn next(&mut self) -> Option<Result<T, Error>> {
         StreamExt::next(self).await
@@ -128,12 +132,14 @@ impl<T> Drop for Answers<T> {
     }
 }
 
-/// Starts a stream of `kind` over the items of `source`, which is read only as fast as answers come. `demand` is what was
-/// filled in for the session.
-pub(crate) fn start<D: Duplex>(
-    client: AlertClient,
+pub(super) fn double_key(key: impl fmt::Display) -> Error {
+    Error::local(codes::REQUEST, format!("two items in flight have the key {key}; keys must be unique"))
+}
+
+/// Starts a stream of `kind` over the items of `source`, which is read only as fast as answers come.
+pub(super) fn start<D: Duplex>(
+    course: Course,
     kind: D,
-    demand: Demand,
     source: impl Stream<Item = D::Item> + Send + 'static,
 ) -> Answers<D::Outcome> {
     let (sender, receiver) = mpsc::channel(D::MESSAGE_ITEMS);
@@ -149,7 +155,7 @@ pub(crate) fn start<D: Duplex>(
         }
     });
     let driver = Driver {
-        course: Course::new(client, demand),
+        course,
         kind,
         window: Window::default(),
         source: Some(source.boxed().peekable()),
@@ -158,7 +164,7 @@ pub(crate) fn start<D: Duplex>(
         in_turn: None,
         message_bytes: D::MESSAGE_BYTES,
     };
-    Answers { receiver, writes: D::TO_LEADER, task: Some(tokio::spawn(driver.run())) }
+    Answers::new(receiver, tokio::spawn(driver.run()), D::TO_LEADER)
 }
 
 type Source<T> = Peekable<BoxStream<'static, T>>;
@@ -302,10 +308,7 @@ impl<D: Duplex> Driver<D> {
         let key = D::key(&item);
         match self.window.add(item) {
             Some(place) => Taken::Item(place),
-            None => Taken::Double(Error::local(
-                codes::REQUEST,
-                format!("two items in flight have the key {key}; keys must be unique"),
-            )),
+            None => Taken::Double(double_key(key)),
         }
     }
 

@@ -12,8 +12,9 @@ use prost::Message;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming, transport::Channel};
 
-use super::duplex::{
-    Answered, Answers, Duplex, {self},
+use super::{
+    course::Course,
+    duplex::{self, Answered, Answers, Duplex},
 };
 use crate::{AlertClient, call::fill_context, limits, session::Demand};
 
@@ -49,7 +50,7 @@ impl AlertClient {
     pub fn import(&self, lines: impl Stream<Item = pb::ImportLine> + Send + 'static) -> ImportStream {
         let mut context = None;
         fill_context(&mut context, self.defaults(), self.routing().random());
-        duplex::start(self.clone(), Import { context }, Demand::Nothing, lines)
+        duplex::start(Course::new(self.clone(), Demand::Nothing), Import { context }, lines)
     }
 }
 

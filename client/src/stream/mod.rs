@@ -12,6 +12,7 @@ mod export;
 mod import;
 mod pages;
 mod resume;
+mod spread;
 mod watch;
 
 pub use self::{

@@ -48,7 +48,7 @@ impl AlertClient {
         Ok(SearchResult::new(self, context, BatchAnswer { answer: found, context: answer.map(Into::into) }))
     }
 
-    /// Searches for many queries in one stream, and returns their results in the same order. A rejected query is
+    /// Searches for many queries in one batch, and returns their results in the same order. A rejected query is
     /// [`Verdict::NotFullySearched`], and so is each query that was left when the stream failed.
     ///
     /// # Errors

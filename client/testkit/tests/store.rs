@@ -4,6 +4,8 @@
 mod gate;
 #[path = "store/reports.rs"]
 mod reports;
+#[path = "store/writes.rs"]
+mod writes;
 
 use std::time::Duration;
 

@@ -1,6 +1,7 @@
 //! The client and `alertctl` against a fake cluster. One program, so that it is compiled and linked once.
 
 mod alertctl;
+mod balancer;
 mod blocking;
 mod calls;
 mod constructors;

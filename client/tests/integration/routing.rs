@@ -609,3 +609,33 @@ async fn one_unverifiable_token_takes_no_node_from_other_callers() {
         () = watching => panic!("a node was marked as not serving"),
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_long_batch_uses_several_nodes_and_keeps_its_order_and_a_short_one_stays_at_home() {
+    let cluster = FakeCluster::in_memory(3);
+    (1..=3).for_each(|id| cluster.behave(id, |node| node.takes = TICK));
+    let client = cluster.builder().data_centre("dc-2").build().unwrap();
+    for (count, breaks, nodes) in [(30, false, &[2][..]), (600, false, &[1, 2, 3]), (600, true, &[1, 2, 3])] {
+        cluster.state().calls.clear();
+        cluster.behave(3, |node| node.breaks_streams_after = breaks.then_some(1));
+        let results = client.check_all(vec![pb::Query::document("X1"); count]).await.unwrap();
+        assert!(results.iter().all(|it| it.raw().answer.error.is_none() && it.id() == results[0].id()));
+        assert!(results.iter().map(|it| it.raw().answer.key.parse::<usize>().unwrap()).eq(0..count));
+        assert_eq!(Vec::from_iter(calls_by_node(&cluster).into_keys()), nodes);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn reads_that_must_stay_at_home_fail_instead_of_leaving() {
+    let cluster = FakeCluster::in_memory(3);
+    let at = |site| cluster.builder().data_centre(site).reads_only_at_home().build().unwrap();
+    let (client, batch) = (at("dc-2"), vec![pb::Query::document("X1"); 600]);
+    let get = one_alert(&client).await;
+    cluster.state().calls.clear();
+    client.check_all(batch.clone()).await.unwrap();
+    cluster.behave(2, |node| node.hangs = true);
+    assert!(client.get(get.clone()).await.unwrap_err().is_unavailable());
+    assert!(client.check_all(batch).await.unwrap_err().is_unavailable());
+    assert_eq!(Vec::from_iter(calls_by_node(&cluster).into_keys()), [2]);
+    assert!(at("dover").get(get).await.unwrap_err().message.contains("'dover', which has no node"));
+}

@@ -1,4 +1,4 @@
-//! Each node's options, systemd drop-in and install script, for the Debian package.
+//! Each node's options, systemd drop-in and install script for the Debian package, and the load balancer's file.
 
 use std::{net::IpAddr, path::Path};
 
@@ -7,6 +7,7 @@ use super::{
     description::{Node, Package},
     plan::Plan,
 };
+use crate::haproxy;
 
 /// The path goes unquoted into a unit file and a list of mounts.
 fn plain(path: &Path) -> Result<&str> {
@@ -35,6 +36,20 @@ pub fn options(plan: &Plan) -> Vec<String> {
     plan.options("tls").into_iter().chain([("rejoin", None)]).map(line).collect()
 }
 
+/// It leaves out a read replica at a site without voters, which may be behind a thin link.
+fn balancer_config(plan: &Plan, package: &Package, host: &str) -> String {
+    let ports = |host: &str| haproxy::Ports { grpc: plan.address(host, 0), http: Some(plan.address(host, 5)) };
+    let is_central = |node: &&Node| plan.nodes.iter().any(|it| !it.read_replica && it.site == node.site);
+    let server = |it: &Node| haproxy::Server {
+        name: it.name.clone(),
+        ports: ports(&it.host),
+        check_port: package.port.saturating_add(2),
+    };
+    // Only on loopback is the balancer's own address certain to be one of its machine.
+    let interface = if host.parse().is_ok_and(|it: IpAddr| it.is_loopback()) { host } else { "*" };
+    haproxy::config(&ports(interface), &Vec::from_iter(plan.nodes.iter().filter(is_central).map(server)))
+}
+
 pub fn write(plan: &Plan, package: &Package, out: &Path, staging: &Path) -> Result<String> {
     let mounts = package.mounts.as_deref().unwrap_or(std::slice::from_ref(&package.data_directory));
     let mounts = mounts.iter().map(|it| plain(it)).collect::<Result<Vec<_>>>()?;
@@ -60,5 +75,11 @@ pub fn write(plan: &Plan, package: &Package, out: &Path, staging: &Path) -> Resu
         super::write(&directory.join("sites.conf"), &unit)?;
         crate::dev_ca::write(&directory.join("install"), include_bytes!("install"), 0o700)?;
     }
-    Ok(format!("Copy each directory in {}/nodes to its machine, and run its script 'install' as root.", out.display()))
+    let mut next =
+        format!("Copy each directory in {}/nodes to its machine, and run its script 'install' as root.", out.display());
+    if let Some(host) = &plan.sites.load_balancer {
+        super::write(&staging.join(haproxy::FILE), balancer_config(plan, package, host))?;
+        next += &format!("\n{} is for the load balancer.", out.join(haproxy::FILE).display());
+    }
+    Ok(next)
 }

@@ -10,6 +10,7 @@ use std::{
 use alert_cluster_config::{
     Config, NodeConfig,
     dev_ca::{DevCa, Holder},
+    dev_cluster::DevCluster,
     identity::{Issued, peer_identity},
     signing_request, sites,
     tls::NodeTls,
@@ -467,4 +468,30 @@ fn holders_make_their_own_keys_and_renew_with_the_same_command() {
     fs::write(workspace.path("sites.toml"), text).unwrap();
     let error = sites::generate(&workspace.path("sites.toml"), &workspace.path("out")).unwrap_err().to_string();
     assert!(error.contains("every certificate of that name would become GB/nca/bureau (search)"), "{error}");
+}
+
+#[test]
+fn the_load_balancers_file_has_every_node_but_a_replica_at_a_site_of_its_own() {
+    let workspace = Workspace::new();
+    workspace.generate("# load_balancer", "load_balancer").unwrap();
+    HOLDERS.split(", ").for_each(|name| workspace.sign(name, "issuing-ca"));
+    assert!(workspace.generate("# load_balancer", "load_balancer").unwrap().contains("haproxy.cfg"));
+    let file = workspace.read("out/haproxy.cfg");
+    for node in 1..=4 {
+        let config = NodeConfig::load(&workspace.path(&format!("out/nodes/node{node}/node.toml"))).unwrap();
+        let line = format!("server node{node} {} check port {}", config.client_address(), config.listen.ops.port());
+        assert!(file.contains(&line), "{line}\n{file}");
+    }
+    let moved = workspace.read("sites.toml").replace(r#"id = 4, site = "lon""#, r#"id = 4, site = "dover""#);
+    fs::write(workspace.path("sites.toml"), moved).unwrap();
+    sites::generate(&workspace.path("sites.toml"), &workspace.path("out")).unwrap();
+    let file = workspace.read("out/haproxy.cfg");
+    assert!(file.contains("bind *:7105") && !file.contains("node4"), "{file}");
+}
+
+#[test]
+fn the_shipped_load_balancer_file_is_that_of_a_development_cluster() {
+    let (workspace, sites) = (Workspace::new(), ["lon", "man", "edi"].map(String::from));
+    DevCluster { http: true, ..DevCluster::on_loopback(&workspace.path("dev"), 3, &sites, 7100) }.write().unwrap();
+    assert_eq!(workspace.read("dev/haproxy.cfg"), include_str!("../../deploy/haproxy.cfg"));
 }

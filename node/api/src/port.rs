@@ -1,9 +1,18 @@
 //! Serves the connections of the client port and the HTTP port.
 //!
 //! A load balancer chooses a node only for a new connection. So a node that cannot serve, or is about to stop, sends
-//! its callers away: with GOAWAY over HTTP/2, and with `Connection: close` over HTTP/1.1. Calls in flight go on.
+//! its callers away: with GOAWAY over HTTP/2, and with `Connection: close` over HTTP/1.1. Calls in flight go on. It
+//! does the same when a connection reaches its maximum age, so that a node that returns gets its share of the callers.
 
-use std::{convert::Infallible, future::pending, io, pin::pin, sync::OnceLock, time::Duration};
+use std::{
+    convert::Infallible,
+    future::pending,
+    hash::{BuildHasher, BuildHasherDefault, DefaultHasher},
+    io,
+    pin::pin,
+    sync::OnceLock,
+    time::Duration,
+};
 
 use alert_core::alert::{Caller, Role};
 use alert_runtime::{
@@ -27,13 +36,14 @@ use tokio::{
     task::JoinSet,
     time::{Instant, sleep, sleep_until, timeout},
 };
+use tokio_util::sync::CancellationToken;
 use tonic::body::Body;
 use tower::{Service, ServiceExt};
 
 use super::{
     admission::Account,
     pipeline::unary::Api,
-    request::peer::{PeerStream, peer_stream},
+    request::peer::{Aged, PeerStream, peer_stream},
 };
 
 /// A new connection is kept for a twentieth of the time that the node has sent callers away, within these bounds. At
@@ -97,14 +107,19 @@ async fn serve_connection<S: Routes + Clone + Send + Sync + 'static>(
     let (peer, opened_at, first) = (stream.rider().peer.clone(), Instant::now(), OnceLock::new());
     // These roles ask about this very node, above all when it does not serve.
     let may_move = !matches!(peer.0.caller.role, Role::Operator | Role::Auditor);
+    let aged = CancellationToken::new();
     let service = service_fn(|mut request: Request<Incoming>| {
         let (version, _) = first.get_or_init(|| (request.version(), request.uri().authority().cloned()));
         let is_http1 = *version < Version::HTTP_2;
         let health = (is_http1 && may_move).then(|| api.health().clone());
+        let is_aged = is_http1 && aged.is_cancelled();
         request.extensions_mut().insert(peer.clone());
-        service.clone().oneshot(request.map(Body::new)).map_ok(|mut response| {
+        if request.uri().path().ends_with("MultiplexService/Open") {
+            request.extensions_mut().insert(Aged(aged.clone()));
+        }
+        service.clone().oneshot(request.map(Body::new)).map_ok(move |mut response| {
             // Closing an idle connection instead would fail a request that is already on its way.
-            if health.is_some_and(|health| health.has(Effect::SendAway)) {
+            if is_aged || health.is_some_and(|health| health.has(Effect::SendAway)) {
                 response.headers_mut().insert(CONNECTION, HeaderValue::from_static("close"));
             }
             response
@@ -137,6 +152,25 @@ async fn serve_connection<S: Routes + Clone + Send + Sync + 'static>(
             sleep(STAY.0).await;
         }
     };
+    let too_old = async {
+        let Some(age) = api.options().connection_age.filter(|_| may_move) else { return pending().await };
+        sleep_until(opened_at + with_jitter(age, api.host().clock.boot())).await;
+        match first.get() {
+            Some((_, Some(authority))) if is_own_address(&api, authority.as_str()) => pending().await,
+            Some((Version::HTTP_2, _)) => aged.cancel(),
+            _ => {
+                aged.cancel();
+                pending().await
+            }
+        }
+    };
+    let should_move = async {
+        tokio::select! {
+            biased;
+            () = sent_away => {}
+            () = too_old => {}
+        }
+    };
     let serving = match protocol {
         // Calls that finish together then share one TLS record and system call.
         Protocol::Grpc => requeued(&mut connection).left_future(),
@@ -146,7 +180,7 @@ async fn serve_connection<S: Routes + Clone + Send + Sync + 'static>(
         biased;
         result = serving => result,
         true = unused => return,
-        _ = api.stopping().run_until_cancelled(sent_away) => {
+        _ = api.stopping().run_until_cancelled(should_move) => {
             connection.as_mut().graceful_shutdown();
             connection.await
         }
@@ -154,6 +188,12 @@ async fn serve_connection<S: Routes + Clone + Send + Sync + 'static>(
     if let Err(error) = result {
         tracing::debug!(%error, "a caller's connection failed");
     }
+}
+
+/// From three to five quarters of `age`, so that connections that opened together do not close together.
+fn with_jitter(age: Duration, seed: Duration) -> Duration {
+    let hash = BuildHasherDefault::<DefaultHasher>::new().hash_one(seed);
+    age.mul_f64(0.75 + (hash % 1000) as f64 / 2000.0)
 }
 
 /// A caller that named this node alone would only come back, and its handshakes would prolong an overload.

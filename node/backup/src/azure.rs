@@ -18,6 +18,8 @@ pub(crate) const SCHEME: &str = "azure://";
 const FORM: &str = "azure://ACCOUNT/CONTAINER/PREFIX with ?credentials=/FILE, ?identity=workload or ?identity=managed, \
                     and optionally &endpoint=URL";
 
+type Settings = Vec<(Key, String)>;
+
 enum Credentials {
     /// It holds a connection string.
     File(PathBuf),
@@ -81,7 +83,7 @@ impl Location {
     }
 
     /// The type is always set. Otherwise `object_store` would fall back on the instance metadata service.
-    fn credential_settings(&self, variables: &Variables) -> Result<Vec<(Key, String)>, String> {
+    fn credential_settings(&self, variables: &Variables) -> Result<Settings, String> {
         let optional = |key, name| variables.get(name).map(|value| (key, value.to_owned()));
         let required = |key, name| {
             optional(key, name)
@@ -109,7 +111,7 @@ impl Location {
     }
 
     /// Reads a connection string. Its endpoints are ignored, so that a location always names the same place.
-    fn secret(&self, text: &str) -> Result<(&'static str, Vec<(Key, String)>), String> {
+    fn secret(&self, text: &str) -> Result<(&'static str, Settings), String> {
         let value = |wanted: &str| {
             let mut pairs = text.trim_start_matches('\u{feff}').split([';', '\n']).filter_map(|it| it.split_once('='));
             let found = pairs.find(|(name, _)| name.trim().eq_ignore_ascii_case(wanted));

@@ -1,8 +1,9 @@
 //! Alerts and their parts.
 
 use crate::v1::{
-    ActionSection, Alert, Code, Contact, Core, CreateRequest, Identity, IdentityDocument, IdentitySection, NameForm,
-    NamePart, Object, ObjectSection, Owner, PartialDate, Party, Source, SubjectKind, object::Detail,
+    ActionSection, Alert, Code, Contact, Core, CreateRequest, DecisionReference, Identity, IdentityDocument,
+    IdentitySection, NameForm, NamePart, Object, ObjectSection, Offence, Owner, PartialDate, Party, Source,
+    SubjectKind, object::Detail,
 };
 
 impl Alert {
@@ -17,6 +18,18 @@ impl Alert {
         Self {
             objects: Some(ObjectSection { objects: vec![object] }),
             ..Self::about(SubjectKind::Object, core, action)
+        }
+    }
+
+    /// Adds a document to the person's first identity, unless it is there. The store rejects an alert that has a
+    /// document and no name.
+    pub fn add_document(&mut self, document: IdentityDocument) {
+        let identities = &mut self.identities.get_or_insert_default().identities;
+        if identities.is_empty() {
+            identities.push(Identity::default());
+        }
+        if !identities[0].documents.contains(&document) {
+            identities[0].documents.push(document);
         }
     }
 
@@ -39,6 +52,21 @@ impl Core {
             reason: Some(Code::new("reason", reason)),
             ..Default::default()
         }
+    }
+
+    /// Sets the legal basis. `kind` is a value of the code list "decision-kind", such as "warrant", and `authority` is
+    /// the court or body that decided.
+    #[must_use]
+    pub fn with_decision(self, kind: &str, reference: impl Into<String>, authority: impl Into<String>) -> Self {
+        let (kind, reference, authority) = (Some(Code::new("decision-kind", kind)), reference.into(), authority.into());
+        Self { decision: Some(DecisionReference { kind, reference, authority, ..Default::default() }), ..self }
+    }
+
+    /// Adds an offence, a value of the code list "offence".
+    #[must_use]
+    pub fn with_offence(mut self, offence: &str) -> Self {
+        self.offences.push(Offence { offence: Some(Code::new("offence", offence)), ..Default::default() });
+        self
     }
 }
 

@@ -1,5 +1,4 @@
-//! `alert-bench routing`: measures how one client spreads its searches over the nodes, and how hedging cuts the tail
-//! latency when a follower is slow.
+//! `alert-bench routing`: measures how hedging cuts the tail latency when a follower is slow.
 
 use std::{path::Path, sync::Arc, time::Duration};
 
@@ -13,9 +12,9 @@ use metrics_exporter_prometheus::{PrometheusBuilder, PrometheusHandle};
 use tokio::time::sleep;
 
 use crate::{
-    load::{Outcome, Work, closed, median, open},
+    load::{Outcome, Work, median, open},
     mix::Searches,
-    report::{Cell, Report, Table},
+    report::{Report, Table},
     row,
     target::{Target, lift_quota},
 };
@@ -41,9 +40,6 @@ pub struct Options {
     /// Object alerts to store before measuring.
     #[arg(long, default_value_t = 5000, value_parser = clap::value_parser!(u64).range(1..))]
     objects: u64,
-    /// Concurrent callers that share the client, while the spread is measured.
-    #[arg(long, default_value_t = 64, value_parser = clap::value_parser!(u16).range(1..))]
-    clients: u16,
     /// Rounds of each hedging case. The table shows medians.
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..))]
     rounds: u32,
@@ -52,38 +48,12 @@ pub struct Options {
 /// # Errors
 /// The cluster does not start, or a search fails.
 pub async fn run(data: &Path, options: &Options, time: Duration) -> anyhow::Result<Report> {
-    let mut report = Report::begin("routing", "Load balancing and hedging");
+    let mut report = Report::begin("routing", "Hedging");
     let directory = tempfile::tempdir_in(data)?;
     let fixture = Fixture::start(directory.path(), options.objects).await?;
-    report.table(spread(&fixture, options.clients.into(), time).await?);
     report.table(hedging(&fixture, options.rounds, time).await?);
     report.note("Three voters and a learner serve searches for numbers. Half of the searches have a hit.");
     Ok(report)
-}
-
-/// Each node's share of the searches of one client, without a data centre and in a follower's.
-async fn spread(fixture: &Fixture, callers: usize, time: Duration) -> anyhow::Result<Table> {
-    let leader = fixture.cluster().wait_leader().await?;
-    let mut table = Table::new(format!("Spread of one client with {callers} callers"), &["data centre", "per second"]);
-    let mut names = Vec::new();
-    for node in fixture.cluster().nodes() {
-        let role = match node.id() {
-            LEARNER => "learner",
-            id if id == leader => "leader",
-            _ => "follower",
-        };
-        let name = node.config()?.node.name;
-        table.columns.push(format!("{name} ({role}) %"));
-        names.push(name);
-    }
-    let home = fixture.follower().await?.config()?.node.data_centre;
-    for (data_centre, client) in [("none", fixture.client()?), (home.as_str(), fixture.client()?.data_centre(&home))] {
-        let outcome = without_failures(closed(&fixture.searches(client.build()?), callers, 0, time / 8, time).await)?;
-        let answered_by = |name| outcome.by_node.get(name).map_or(0, |latencies| latencies.len());
-        let percent = |name| Cell::from(100.0 * answered_by(name) as f64 / outcome.latency.len() as f64);
-        table.push(row![data_centre, outcome.rate()].into_iter().chain(names.iter().map(percent)).collect());
-    }
-    Ok(table)
 }
 
 /// Latency at a fixed rate while one follower is slow, with and without hedging.

@@ -4,7 +4,7 @@
 //! * `etcd`: durable writes and reads
 //! * `persons`, `recall`: person search compared with trigrams and double metaphone
 //! * `border`: the border mix
-//! * `replicas`: the search rate with one, two and three serving replicas
+//! * `replicas`: one client's searches on three and five nodes, in each set-up
 //! * [`builds`]: this build compared with another
 //! * `headline`: the summary
 //! * `copying`: import compared with `COPY`
@@ -56,7 +56,7 @@ pub enum Against {
     Import,
     /// The border mix on three nodes.
     Border,
-    /// A partner's searches on one, two and three replicas with equal CPU quotas.
+    /// One client's searches on three and five nodes with equal CPU quotas, in each set-up.
     Replicas,
 }
 
@@ -120,7 +120,7 @@ pub async fn run(directory: &Path, options: &CompareOptions) -> anyhow::Result<R
         copying::compare(directory, &records, options, &floors, &mut report).await?;
     }
     if options.against.contains(&Against::Replicas) {
-        replicas::compare(directory, &records, options, &floors, &mut report).await?;
+        replicas::compare(directory, &records, options, &mut report).await?;
     }
     if !headline.0.rows.is_empty() {
         report.table(headline.0);

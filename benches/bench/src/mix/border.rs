@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// Searches for each write (Schengen Information System, 2024).
-pub(crate) const SEARCHES_PER_WRITE: u64 = 640;
+const SEARCHES_PER_WRITE: u64 = 640;
 /// One search in four is the partner's.
 const PARTNER_EVERY: u64 = 4;
 

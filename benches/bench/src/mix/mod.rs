@@ -14,9 +14,7 @@ mod searches;
 mod write;
 
 pub use border::Border;
-pub(crate) use border::SEARCHES_PER_WRITE;
 pub use import::Import;
 pub use passengers::{PASSENGERS, Passengers};
 pub use searches::Searches;
-pub(crate) use searches::ask;
 pub use write::{Subjects, Write};

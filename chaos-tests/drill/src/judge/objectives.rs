@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::{FaultResult, Leadership, SiteService};
+use super::{FaultResult, Leadership, SiteService, service};
 use crate::{
     recording::{Recording, Service},
     scenario::Kind,
@@ -57,6 +57,7 @@ pub(super) fn compare(
             wanted.search_availability_min_percent,
             availability(Service::Search),
         ),
+        at_most("search_share_max_percent", wanted.search_share_max_percent, service::largest_share_percent(recording)),
         // A watch does not know when healing began.
         at_most("recovery_max_s", wanted.recovery_max_s.filter(|_| !recording.watched), recovery_s),
         at_most("leader_changes_max", wanted.leader_changes_max, Some(changes as f64)),

@@ -93,6 +93,17 @@ pub(super) fn sent_percent(recording: &Recording, services: &[SiteService]) -> f
     (100.0 * sent as f64 / planned.max(1.0)).min(100.0)
 }
 
+/// The largest share of one site's searches that one node has answered.
+pub(super) fn largest_share_percent(recording: &Recording) -> Option<f64> {
+    let of_site = |site| {
+        let calls = calls_of(recording, Service::Search, site).filter(|it| it.called_us >= recording.measured_from_us);
+        let mut counts = BTreeMap::<&String, u32>::new();
+        calls.filter_map(|it| it.node.as_ref()).for_each(|node| *counts.entry(node).or_default() += 1);
+        Some(100.0 * f64::from(*counts.values().max()?) / f64::from(counts.values().sum::<u32>()))
+    };
+    (0..recording.sites.len()).filter_map(of_site).reduce(f64::max)
+}
+
 /// The longest gap that any one site had within `span`.
 pub(super) fn worst_gap_ms(recording: &Recording, service: Service, span: &Range<u64>) -> f64 {
     (0..recording.sites.len()).map(|site| gap_ms(calls_of(recording, service, site), span)).fold(0.0, f64::max)

@@ -52,7 +52,7 @@ fn leader_killed() -> Recording {
         }
         for service in [Service::Write, Service::Search] {
             let error = (30..40).contains(&tenth).then(|| "NO_QUORUM".to_owned());
-            recording.calls.push(CallRecord { service, site: 0, called_us, returned_us, error });
+            recording.calls.push(CallRecord { service, site: 0, called_us, returned_us, error, node: None });
         }
     }
     for (second, version, expects) in
@@ -233,7 +233,7 @@ fn a_long_outage_is_violated_without_any_objective_and_is_stated() {
             service,
             called_us,
             error: Some("CONNECTION".into()),
-            ..last
+            ..last.clone()
         }));
         recording.measured_until_us = 35 * SECOND;
     });
@@ -276,4 +276,17 @@ fn a_majority_that_is_only_slow_keeps_the_default_objectives() {
         let objectives = judge(&recording).objectives;
         assert_eq!(objectives.iter().any(|objective| objective.name == "search_gap_max_ms"), has_default);
     }
+}
+
+#[test]
+fn searches_that_stay_on_one_node_miss_the_spread() {
+    let spread = |recording: &mut Recording, nodes: u32| {
+        recording.scenario.objectives.search_share_max_percent = Some(75);
+        let searches = recording.calls.iter_mut().filter(|it| it.service == Service::Search);
+        searches.zip(0..).for_each(|(call, number)| call.node = Some(format!("node{}", number % nodes)));
+    };
+    assert_verdict(Verdict::Violated, "is 75, but the drill measured 100", |recording| spread(recording, 1));
+    let mut recording = leader_killed();
+    spread(&mut recording, 2);
+    assert_eq!(judge(&recording).verdict, Verdict::Held);
 }

@@ -18,7 +18,7 @@ use alert_client::{AlertClient, Error, present::Verdict};
 use alert_harness::traffic::{Acknowledged, Stream};
 use alert_history::Level;
 use anyhow::Context;
-use futures::{StreamExt, TryStreamExt, future::try_join_all, stream};
+use futures::{StreamExt, TryFutureExt, TryStreamExt, future::try_join_all, stream};
 use parking_lot::Mutex;
 use tokio::task::JoinHandle;
 
@@ -74,22 +74,22 @@ impl Results {
         Self { screens, ..self }
     }
 
-    /// Records a call. Returns its result in the form that a [`Stream`] takes.
+    /// Records a call, which may name the node that answered. Returns its result in the form that a [`Stream`] takes.
     async fn timed(
         &self,
         service: Service,
         site: usize,
-        call: impl Future<Output = Result<(), Error>>,
+        call: impl Future<Output = Result<Option<String>, Error>>,
     ) -> Result<Option<Acknowledged>, Error> {
         let called_us = self.clock.now_us();
         let result = call.await;
         let error = result.as_ref().err().map(|error| cause_of(error).to_owned());
-        let mut calls = self.calls.lock();
-        calls.push(CallRecord { service, site, called_us, returned_us: self.clock.now_us(), error });
-        result.map(|()| None)
+        let (node, mut calls) = (result.as_ref().ok().cloned().flatten(), self.calls.lock());
+        calls.push(CallRecord { service, site, called_us, returned_us: self.clock.now_us(), error, node });
+        result.map(|_| None)
     }
 
-    async fn search(&self, client: &AlertClient, number: u64) -> Result<(), Error> {
+    async fn search(&self, client: &AlertClient, number: u64) -> Result<Option<String>, Error> {
         let request = alerts::search_request(number);
         let response = if self.screens && number % 4 == 1 {
             let found = client.check_all(request.query).await?[0].raw().clone();
@@ -103,7 +103,7 @@ impl Results {
             *self.incomplete.lock().entry(verdict.to_string()).or_default() += 1;
         }
         self.leaks.fetch_add(alerts::shows_a_drill_alert(&response).into(), Ordering::Relaxed);
-        Ok(())
+        Ok(response.answer.map(|it| it.node))
     }
 
     /// Reads every drill alert at one node, linearizably.
@@ -151,7 +151,7 @@ impl Load {
             let shared = (results.clone(), writer);
             let writes = Stream::start(every(settings.writes_per_s), move |_| {
                 let (results, bureau) = shared.clone();
-                async move { results.timed(Service::Write, index, results.registers.write(&bureau)).await }
+                async move { results.timed(Service::Write, index, results.registers.write(&bureau).map_ok(|()| None)).await }
             });
             let shared = (results.clone(), searcher);
             let searches = Stream::start(every(settings.searches_per_s), move |number| {

@@ -100,6 +100,8 @@ pub struct Objectives {
     pub search_p99_max_ms: Option<u32>,
     pub write_availability_min_percent: Option<f64>,
     pub search_availability_min_percent: Option<f64>,
+    /// The share of a site's searches that one node answers.
+    pub search_share_max_percent: Option<u32>,
     pub recovery_max_s: Option<u32>,
     pub leader_changes_max: Option<u32>,
     pub leader_changes_min: Option<u32>,
@@ -169,6 +171,7 @@ impl Scenario {
         ] {
             within(key, percent.unwrap_or_default(), 0.0..=100.0)?;
         }
+        within("objectives.search_share_max_percent", objectives.search_share_max_percent.unwrap_or(1), 1..=100)?;
         for limit_ms in [objectives.write_p99_max_ms, objectives.search_p99_max_ms].into_iter().flatten() {
             ensure!(
                 limit_ms < load.deadline_ms,

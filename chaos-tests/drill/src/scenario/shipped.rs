@@ -34,6 +34,8 @@ pub const SHIPPED: &[(&str, &str)] = shipped![
     "rolling-replacement",
     "balanced-cut-off",
     "balanced-restart",
+    "balanced-spread",
+    "balanced-freeze",
     "backup-store-hangs",
     "unready-leader",
     "nearly-full-disk",

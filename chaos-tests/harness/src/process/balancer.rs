@@ -1,4 +1,4 @@
-//! HAProxy in front of a local cluster. It passes TCP through, and checks `/readyz` with its default timing.
+//! HAProxy in front of a local cluster. It passes TCP through, and checks `/readyz`.
 
 use std::{
     fs::{self, File},
@@ -10,6 +10,7 @@ use std::{
 };
 
 use alert_client::{AlertClientBuilder, BoxFuture, ClientConfig, ClientTls, Connector, Io, TlsConnector};
+use alert_cluster_config::haproxy::{self, Ports, Server};
 use anyhow::Context;
 use tokio::net::TcpStream;
 
@@ -46,35 +47,40 @@ impl Balancer {
         program().err().map(|error| error.to_string())
     }
 
-    /// Balances over the present nodes.
+    /// Balances over the present nodes, with HAProxy's default timing.
     pub async fn start(cluster: &LocalCluster) -> anyhow::Result<Self> {
-        Self::with_defaults(cluster, DEFAULTS).await
+        Self::with(cluster, |_| None, |front, servers| DEFAULTS.to_owned() + &haproxy::listeners(front, servers)).await
     }
 
-    /// The same with the settings of the shipped `haproxy.cfg`, which also retries failed connections.
+    /// The same with the file that `alert-config` generates.
     pub async fn start_shipped(cluster: &LocalCluster) -> anyhow::Result<Self> {
-        let shipped = include_str!("../../../../cluster-config/deploy/haproxy.cfg");
-        Self::with_defaults(cluster, shipped.split_once("\nlisten ").context("it has no listener")?.0).await
+        Self::with(cluster, |_| None, haproxy::config).await
     }
 
-    async fn with_defaults(cluster: &LocalCluster, defaults: &str) -> anyhow::Result<Self> {
+    /// [`Self::start_shipped`], which reaches a node's client port at the address that `proxy_of` gives for its id.
+    pub async fn start_through(
+        cluster: &LocalCluster,
+        proxy_of: impl Fn(u64) -> Option<SocketAddr>,
+    ) -> anyhow::Result<Self> {
+        Self::with(cluster, proxy_of, haproxy::config).await
+    }
+
+    async fn with(
+        cluster: &LocalCluster,
+        proxy_of: impl Fn(u64) -> Option<SocketAddr>,
+        config: fn(&Ports, &[Server]) -> String,
+    ) -> anyhow::Result<Self> {
         // The last ports of the cluster's block are free.
         let [grpc, http] = [97, 98].map(|offset| SocketAddr::from(([127, 0, 0, 1], cluster.ports.first + offset)));
-        let mut text = format!("global\n    maxconn 400\n{defaults}");
-        for (name, front) in [("grpc", grpc), ("http", http)] {
-            text += &format!("listen {name}\n    bind {front}\n");
-            for node in cluster.nodes() {
-                let listen = node.config()?.listen;
-                if let Some(back) = if front == grpc { Some(listen.client) } else { listen.http } {
-                    text += &format!(
-                        "    server node{} {back} check addr {} port {}\n",
-                        node.id(),
-                        listen.ops.ip(),
-                        listen.ops.port()
-                    );
-                }
-            }
+        let mut servers = Vec::new();
+        for node in cluster.nodes() {
+            let listen = node.config()?.listen;
+            let client = proxy_of(node.id()).unwrap_or(listen.client);
+            let ports = Ports { grpc: client.to_string(), http: listen.http.map(|it| it.to_string()) };
+            servers.push(Server { name: format!("node{}", node.id()), ports, check_port: listen.ops.port() });
         }
+        let front = Ports { grpc: grpc.to_string(), http: Some(http.to_string()) };
+        let text = format!("global\n    maxconn 400\n{}", config(&front, &servers));
         let (file, mut command) = (cluster.directory().join("haproxy.cfg"), Command::new(program()?));
         fs::write(&file, text)?;
         command.arg("-db").arg("-f").arg(file).stderr(File::create(cluster.directory().join("logs/haproxy.log"))?);

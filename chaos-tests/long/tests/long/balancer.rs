@@ -1,4 +1,5 @@
-//! Callers behind HAProxy leave a node that is cut off, and lose no call when the nodes restart in turn.
+//! Callers behind HAProxy leave a node that is cut off or silent, and lose no call when the nodes restart in turn or
+//! their connections reach the maximum age.
 
 use std::{
     sync::{
@@ -66,17 +67,32 @@ fn was_never_sent(error: &anyhow::Error) -> bool {
     error.chain().filter_map(|it| it.downcast_ref()).any(hyper::Error::is_canceled)
 }
 
-/// Three of each kind, so that every node gets one: the Rust client, and gRPC and HTTP/1.1 without retries.
-async fn callers(cluster: &LocalCluster, balancer: &Balancer) -> Callers {
-    let (config, mut callers) = (cluster.client_config("search").unwrap(), Callers::default());
+fn search_request() -> pb::SearchRequest {
     let context = pb::CallContext {
         search_id: "01890000-0000-7000-8000-000000000001".into(),
         officer_ref: "desk".into(),
         purpose: Some(pb::Code::new("purpose", "border-control")),
         ..Default::default()
     };
-    let request =
-        pb::SearchRequest { context: Some(context), ..pb::SearchRequest::new(pb::Query::document("QK7730415")) };
+    pb::SearchRequest { context: Some(context), ..pb::SearchRequest::new(pb::Query::document("QK7730415")) }
+}
+
+fn rust_callers(cluster: &LocalCluster, balancer: &Balancer) -> Callers {
+    let mut callers = Callers::default();
+    for _ in 0..3 {
+        let client = balancer.client(cluster.client_config("search").unwrap()).unwrap().build().unwrap();
+        callers.add(move || {
+            let client = client.clone();
+            async move { Ok(client.search(search_request()).await.map(drop)?) }
+        });
+    }
+    callers
+}
+
+/// gRPC and HTTP/1.1 without retries. There are three of each, so that every node gets one.
+async fn other_callers(cluster: &LocalCluster, balancer: &Balancer) -> Callers {
+    let (config, request, mut callers) =
+        (cluster.client_config("search").unwrap(), search_request(), Callers::default());
     for _ in 0..3 {
         let (connector, front) = (balancer.connector(&config).unwrap(), balancer.grpc.to_string());
         let connect = tower::service_fn(move |_| {
@@ -95,11 +111,6 @@ async fn callers(cluster: &LocalCluster, balancer: &Balancer) -> Callers {
         });
     }
     for _ in 0..3 {
-        let both = (balancer.client(config.clone()).unwrap().build().unwrap(), request.clone());
-        callers.add(move || {
-            let (client, request) = both.clone();
-            async move { Ok(client.search(request).await.map(drop)?) }
-        });
         let mut tls = (*ClientTls::open(&config.tls).unwrap().config()).clone();
         tls.alpn_protocols.clear();
         let http = reqwest::Client::builder().no_proxy().http1_only().use_preconfigured_tls(tls).build().unwrap();
@@ -115,6 +126,50 @@ async fn callers(cluster: &LocalCluster, balancer: &Balancer) -> Callers {
     callers
 }
 
+async fn restart_in_turn(cluster: &LocalCluster) {
+    for node in cluster.nodes() {
+        cluster.wait_all_ready().await.unwrap();
+        assert!(node.terminate(LIMIT).await.unwrap().success());
+        node.start().unwrap();
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn callers_of_the_shipped_file_return_to_a_restarted_node_without_a_failed_call_and_leave_a_silent_one() {
+    if let Some(why) = Balancer::missing() {
+        return not_run("callers behind a load balancer", &why);
+    }
+    let cluster = three().http().write().unwrap();
+    for node in cluster.nodes() {
+        node.unset_environment("ALERTD_DRAIN_S");
+        node.set_environment("ALERTD_CONNECTION_AGE_S", "2");
+    }
+    cluster.bring_up().await.unwrap();
+    let balancer = Balancer::start_shipped(&cluster).await.unwrap();
+    let (rust, others) = (rust_callers(&cluster, &balancer), other_callers(&cluster, &balancer).await);
+    others.until_served(5).await;
+    restart_in_turn(&cluster).await;
+    rust.until_served(60).await;
+    assert_eq!(rust.take_errors(), [""; 0]);
+    drop(rust);
+
+    // Only the maximum age moves these callers to the node that was restarted last.
+    let last = cluster.node(3).unwrap();
+    let searches = async || {
+        let page = last.ops("/metrics").await.unwrap().body;
+        let lines = page.lines().filter(|it| it.starts_with("alertstore_calls_total{") && it.contains(r#""search""#));
+        lines.map(|it| it.rsplit(' ').next().unwrap().parse::<u64>().unwrap()).sum::<u64>()
+    };
+    let before = searches().await;
+    let has_callers = || async { Ok((searches().await > before + 100).then_some(())) };
+    wait_until("searches on the restarted node", LIMIT, has_callers).await.unwrap();
+    assert_eq!(others.take_errors(), [""; 0]);
+
+    // These callers have neither a deadline nor pings, so only the balancer can end their calls.
+    last.pause().unwrap();
+    others.until_served(60).await;
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn callers_lose_no_call_in_a_rolling_restart_and_leave_a_node_that_is_cut_off() {
     if let Some(why) = Balancer::missing() {
@@ -125,19 +180,16 @@ async fn callers_lose_no_call_in_a_rolling_restart_and_leave_a_node_that_is_cut_
     cluster.nodes().iter().for_each(|node| node.unset_environment("ALERTD_DRAIN_S"));
     cluster.bring_up().await.unwrap();
     let balancer = Balancer::start(&cluster).await.unwrap();
-    let callers = callers(&cluster, &balancer).await;
-    callers.until_served(5).await;
+    let (callers, rust) = (other_callers(&cluster, &balancer).await, rust_callers(&cluster, &balancer));
+    tokio::join!(callers.until_served(5), rust.until_served(5));
 
     links.part_from_nodes(3);
     crate::probes::until_metric(&cluster.node(3).unwrap(), "alertstore_ready", |ready| ready == 0.0).await;
-    callers.until_served(20).await;
+    tokio::join!(callers.until_served(20), rust.until_served(20));
     assert!(!callers.take_errors().is_empty(), "no caller was on node 3");
     links.heal();
-    for node in cluster.nodes() {
-        cluster.wait_all_ready().await.unwrap();
-        assert!(node.terminate(LIMIT).await.unwrap().success());
-        node.start().unwrap();
-    }
-    callers.until_served(5).await;
+    restart_in_turn(&cluster).await;
+    tokio::join!(callers.until_served(5), rust.until_served(5));
+    assert_eq!(rust.take_errors(), [""; 0]);
     assert_eq!(callers.take_errors(), [""; 0]);
 }

@@ -1,4 +1,4 @@
-//! The Python example behind the shipped HAProxy settings, while the leader is killed and the nodes restart in turn.
+//! The Python example behind the shipped HAProxy settings, while leaders die or freeze and the nodes restart in turn.
 
 use std::{
     collections::BTreeSet,
@@ -73,6 +73,11 @@ async fn faults(cluster: &LocalCluster, mut rounds: watch::Receiver<u64>) {
     leader.kill().unwrap();
     served().await;
     leader.start().unwrap();
+    cluster.wait_all_ready().await.unwrap();
+    let frozen = cluster.node(cluster.wait_leader().await.unwrap()).unwrap();
+    frozen.pause().unwrap();
+    served().await;
+    frozen.resume().unwrap();
     for node in cluster.nodes() {
         cluster.wait_all_ready().await.unwrap();
         assert!(node.terminate(LIMIT).await.unwrap().success());

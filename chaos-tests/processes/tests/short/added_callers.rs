@@ -202,7 +202,7 @@ async fn a_stored_officer_policy_applies_at_once_and_after_a_restart() {
     let mut batch = client.search_batch(Default::default(), source);
     let query = alert_synth::query_for(&alert_synth::known::numbered("callers", 1));
     let mut ask = async |key: &str| {
-        queries.unbounded_send(pb::KeyedQuery { key: key.into(), query: query.clone(), ..Default::default() }).unwrap();
+        queries.unbounded_send(pb::KeyedQuery { key: key.into(), query: query.clone() }).unwrap();
         batch.next().await.unwrap()
     };
     ask("before").await.unwrap();

@@ -65,6 +65,8 @@ pub struct ApiOptions {
     pub connections_max: usize,
     /// Calls under way at once on one connection.
     pub calls_per_connection_max: u32,
+    /// After about this time, a caller behind a load balancer is asked to reconnect.
+    pub connection_age: Option<Duration>,
 }
 
 impl ApiOptions {
@@ -78,6 +80,7 @@ impl ApiOptions {
             admission: limits.into(),
             connections_max: limits.connections_max as usize,
             calls_per_connection_max: u32::try_from(limits.calls_per_connection_max).unwrap_or(u32::MAX),
+            connection_age: None,
         }
     }
 }

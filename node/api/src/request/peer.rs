@@ -3,12 +3,17 @@
 use std::sync::Arc;
 
 use alert_runtime::seam::{Accepted, PeerIdentity, Ridden, Rider};
+use tokio_util::sync::CancellationToken;
 
 use crate::admission::connections::Permit;
 
 /// Who is at the other end; rides in the extensions of every request.
 #[derive(Debug, Clone)]
 pub struct Peer(pub Arc<PeerIdentity>);
+
+/// Cancelled when the connection reaches its maximum age. The request of a multiplexed stream has it.
+#[derive(Clone, Default)]
+pub(crate) struct Aged(pub CancellationToken);
 
 /// What an accepted connection carries along.
 pub struct Place {

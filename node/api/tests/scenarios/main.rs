@@ -20,6 +20,7 @@ mod partners;
 mod reading;
 mod refusals;
 mod restrictions;
+mod service_config;
 mod serving;
 mod sources;
 mod spelling;

@@ -92,7 +92,13 @@ impl OpsServer {
 fn respond(request: &Request<Incoming>, health: &Health, metrics: &PrometheusHandle) -> Response<String> {
     let (status, body) = match (request.method(), request.uri().path()) {
         (&Method::GET | &Method::HEAD, "/livez") => checks(health.live()),
-        (&Method::GET | &Method::HEAD, "/readyz") => checks(health.ready()),
+        (&Method::GET | &Method::HEAD, "/readyz") => match checks(health.ready()) {
+            // HAProxy keeps a server's connections after a 404, and can close them after any other failure.
+            (StatusCode::SERVICE_UNAVAILABLE, body) if request.uri().query() == Some("unready=404") => {
+                (StatusCode::NOT_FOUND, body)
+            }
+            response => response,
+        },
         (&Method::GET, "/metrics") => (StatusCode::OK, metrics.render()),
         (&Method::GET, _) => (StatusCode::NOT_FOUND, "not found; use /livez, /readyz or /metrics\n".into()),
         _ => (StatusCode::METHOD_NOT_ALLOWED, "GET only\n".into()),

@@ -103,7 +103,7 @@ impl Local {
             node.wait_for_log("backup stored").await?;
         }
         if shape.balancer {
-            local.balancer = Some(Balancer::start(&local.cluster).await?);
+            local.balancer = Some(Balancer::start_shipped(&local.cluster).await?);
         }
         local.import("stored", shape.alerts).await?;
         let has_flood = scenario.uses(|kind| kind == Kind::Flood);

@@ -45,7 +45,11 @@ use crate::{
         stream::AnswerStream,
         unary::{Api, Expiring},
     },
-    request::{call::peer_of, deadline, peer::Peer},
+    request::{
+        call::peer_of,
+        deadline,
+        peer::{Aged, Peer},
+    },
 };
 
 #[tonic::async_trait]
@@ -94,12 +98,14 @@ impl CallStream {
         }
         let _slot = api.admission().enter_multiplexed(connection)?;
         let (results, finished) = mpsc::unbounded_channel();
+        let Aged(aged) = request.extensions().get().cloned().unwrap_or_default();
+        let should_move = aged.run_until_cancelled_owned(api.health().sends_away());
         Ok(Self {
             caller: Arc::new(Caller { api: api.clone(), peer, results }),
             calls_max: api.options().calls_per_connection_max as usize,
             frames: request.into_inner(),
             is_reading: true,
-            stopping: api.stopping().clone().run_until_cancelled_owned(api.health().sends_away()).map(drop).boxed(),
+            stopping: api.stopping().clone().run_until_cancelled_owned(should_move).map(drop).boxed(),
             is_stopping: false,
             in_flight: BTreeMap::new(),
             groups: JoinSet::new(),

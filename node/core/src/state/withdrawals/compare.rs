@@ -105,8 +105,11 @@ impl LaterLog<'_> {
     }
 }
 
+/// A step, and whether it also grants access.
+type MarkedStep = (bool, Step);
+
 /// No order says which of two identities or policies grants less, so every change of one is mixed.
-fn of_callers(base: &dyn View, latest: &dyn View) -> Result<Vec<(String, (bool, Step))>, ViewError> {
+fn of_callers(base: &dyn View, latest: &dyn View) -> Result<Vec<(String, MarkedStep)>, ViewError> {
     let (mut later, mut steps) = (callers::read_callers(latest)?, Vec::new());
     for (name, old) in callers::read_callers(base)? {
         let new = later.remove(&name);

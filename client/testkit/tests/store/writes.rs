@@ -1,0 +1,42 @@
+//! A bureau's service on the typed API.
+
+use alert_client::{
+    AlertClient, codes, futures,
+    pb::{Alert, AlertState, Contact, Core, Identity, IdentityDocument, NameForm, Owner, Source},
+    typed::{Query, Verdict},
+};
+use alert_testkit::TestStore;
+
+async fn create_wanted(bureau: &AlertClient) -> String {
+    let owner = Owner::new("GB", "nca", Contact::staffed_24h("Fugitives desk", "+44 20 7946 0100"));
+    let core = Core::new(owner, Source::new("UK", "W/2026/00052"), "arrest", "warrant-conviction")
+        .with_decision("warrant", "W-52", "Wexcombe Crown Court")
+        .with_offence("fraud");
+    let identity = Identity::new("confirmed", NameForm::new("Aurelio", "Stenmarrow"));
+    let alert = Alert::person(core, identity.born("1981-03-14".parse().unwrap()), "arrest");
+    let stored = bureau.create_alert(alert).await.unwrap();
+    assert_eq!((stored.version, stored.state), (1, AlertState::Active));
+    stored.id
+}
+
+#[tokio::test]
+async fn concurrent_changes_are_all_kept_and_a_cancelled_alert_is_gone() {
+    let store = TestStore::start();
+    let (bureau, numbers) = (store.bureau(), ["QV1000011", "QV2000022", "QV3000033", "QV4000044"]);
+    let id = create_wanted(&bureau).await;
+    let add = async |number| {
+        let passport = IdentityDocument::new("passport", "PT", number);
+        bureau.change_alert(&id, |alert| alert.add_document(passport.clone())).await
+    };
+    futures::future::try_join_all(numbers.map(add)).await.unwrap();
+    let verdict = async |number| store.searcher().check(Query::document(number)).await.unwrap().verdict();
+    assert_eq!(futures::future::join_all(numbers.map(verdict)).await, [Verdict::Candidates; 4]);
+    assert_eq!(add(numbers[0]).await.unwrap().version, 5, "a repetition writes nothing");
+
+    let rejected = bureau.change_alert(&id, |alert| alert.identities = None).await.unwrap_err();
+    assert!(!rejected.faults.is_empty(), "{rejected:?}");
+    let refused = store.searcher().change_alert(&id, |alert| alert.action = None).await.unwrap_err();
+    assert!([codes::REQUEST, codes::NOT_PERMITTED].contains(&&*refused.code), "{refused:?}");
+    assert_eq!(bureau.cancel_alert(&id, "located").await.unwrap().state, AlertState::Deleted);
+    assert_eq!(verdict(numbers[0]).await, Verdict::Clear);
+}

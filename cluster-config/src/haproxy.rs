@@ -1,0 +1,63 @@
+//! Writes HAProxy's configuration for a cluster.
+
+/// The name of the file.
+pub const FILE: &str = "haproxy.cfg";
+
+const DEFAULTS: &str = "\
+# HAProxy in front of an alert store. alert-config wrote this file.
+defaults
+    # The nodes check each caller's certificate, so TLS must pass through.
+    mode tcp
+    balance leastconn
+    # A node that is unready or stopping responds with 404. It gets no new connections, and its calls finish.
+    option httpchk GET /readyz?unready=404
+    http-check disable-on-404
+    # A node that does not respond loses its connections within 7 s.
+    timeout check 1500ms
+    default-server inter 1s fastinter 500ms fall 3 on-marked-down shutdown-sessions
+    # Until a dead node fails its checks, each of its new connections moves to another node.
+    retries 3
+    option redispatch 1
+    timeout connect 2s
+    # A node closes an idle HTTP connection after 75 s, and pings a gRPC connection every 20 s.
+    timeout client 90s
+    timeout server 90s
+";
+
+/// A port of the balancer or of a node, as HOST:PORT.
+#[derive(Debug, Clone)]
+pub struct Ports {
+    /// The client port.
+    pub grpc: String,
+    /// That of the HTTP API, if it is served.
+    pub http: Option<String>,
+}
+
+/// A node behind the balancer.
+#[derive(Debug, Clone)]
+pub struct Server {
+    /// The node's name.
+    pub name: String,
+    /// Where callers reach it.
+    pub ports: Ports,
+    /// Its ops port, on the same host.
+    pub check_port: u16,
+}
+
+/// The whole file.
+pub fn config(front: &Ports, servers: &[Server]) -> String {
+    DEFAULTS.to_owned() + &listeners(front, servers)
+}
+
+/// The sections after `defaults`.
+pub fn listeners(front: &Ports, servers: &[Server]) -> String {
+    let section = |section: &str, port: fn(&Ports) -> Option<&String>| {
+        let line = |Server { name, ports, check_port }: &Server| {
+            Some(format!("    server {name} {} check port {check_port}\n", port(ports)?))
+        };
+        let lines = String::from_iter(servers.iter().filter_map(line));
+        let bind = port(front).filter(|_| !lines.is_empty());
+        bind.map(|bind| format!("\nlisten {section}\n    bind {bind}\n{lines}")).unwrap_or_default()
+    };
+    section("grpc", |it| Some(&it.grpc)) + &section("http", |it| it.http.as_ref())
+}
