@@ -102,6 +102,7 @@ impl Admin {
         if node_id(&answer) == member.node_id {
             return Ok(answer);
         }
+        let address = route.as_ref().map_or(address, |node| node.host_and_port());
         Err(Error::local(codes::CONNECTION, format!("{address} leads to node {} instead", node_id(&answer))))
     }
 
@@ -239,7 +240,7 @@ impl Admin {
     /// are left out.
     pub async fn separate_nodes(&self, topology: &pb::Topology) -> Vec<String> {
         let nodes = self.client.routing().known_nodes();
-        let asked = nodes.iter().map(|node| async move {
+        let asked = nodes.iter().filter(|node| node.address() == node.host_and_port()).map(|node| async move {
             let said = self.client.at_node(node.address()).call(pb::TopologyRequest {}).await.ok()?;
             let is_same = is_same_cluster(topology, &said) && said.epoch == topology.epoch;
             (!is_same && !said.nodes.is_empty()).then(|| node.address().to_owned())

@@ -109,7 +109,7 @@ impl AlertClientBuilder {
     }
 
     /// Sends reads only to nodes in the client's [data centre](Self::data_centre). They fail while none of those
-    /// serves. Writes still go to the leader.
+    /// serves, and if only a load balancer is reachable. Writes still go to the leader.
     pub fn reads_only_at_home(mut self) -> Self {
         self.reads_only_at_home = true;
         self

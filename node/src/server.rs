@@ -97,7 +97,8 @@ pub struct StartOptions {
     pub drain_s: Option<u64>,
     /// Ask callers behind a load balancer to reconnect after about this long, so that they spread evenly again.
     /// Default: 120. 0 turns it off.
-    #[arg(long, env = "ALERTD_CONNECTION_AGE_S", value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(..=86_400))]
+    #[arg(long, env = "ALERTD_CONNECTION_AGE_S", value_name = "SECONDS")]
+    #[arg(value_parser = clap::value_parser!(u64).range(..=86_400))]
     pub connection_age_s: Option<u64>,
     /// After SIGTERM, keep running until the quorum can spare this node. A second signal stops it at once.
     #[arg(long, env = "ALERTD_WAIT_TO_STOP", value_parser = clap::builder::BoolishValueParser::new())]

@@ -156,6 +156,9 @@ impl<'a> Attempts<'a> {
         if !(is_bound && matches!(shape.kind, Kind::Admin | Kind::AdminRead)) {
             find_cluster(self.routing, self.budgets, self.manner.only_node, limit).await?;
         }
+        if shape.kind == Kind::Read && !is_bound {
+            self.routing.check_home()?;
+        }
         if matches!(shape.kind, Kind::Write | Kind::Admin) && !is_bound {
             self.routing.first_look(limits::TOPOLOGY_FIRST_WAIT.min(limit / 2)).await;
         }
@@ -303,9 +306,10 @@ impl<'a> Attempts<'a> {
         let leader = match kind {
             Kind::Write if lacks_trust => None,
             Kind::Write | Kind::Admin => self.routing.leader(),
-            Kind::Read | Kind::AdminRead => None,
+            Kind::Read => return self.routing.pick(&self.tried),
+            Kind::AdminRead => None,
         };
-        leader.unwrap_or_else(|| self.routing.pick(&self.tried))
+        leader.unwrap_or_else(|| self.routing.pick_any(&self.tried))
     }
 
     /// Another node leads than the one that had this write last. It has done nothing for it yet, so asking it multiplies no

@@ -5,13 +5,13 @@ use std::{sync::Arc, time::Duration};
 use tokio::time::Instant;
 
 use super::{
-    Routing,
+    Routing, TopologyView,
     cost::{JITTER, Site},
     node::Node,
     reach::Route,
     standing::{Favour, Trouble},
 };
-use crate::limits;
+use crate::{error::Error, limits};
 
 /// How much farther than every voter a read replica may be, and still serve other sites.
 const REPLICA_MARGIN: Duration = Duration::from_millis(2);
@@ -54,9 +54,18 @@ impl Routing {
     /// A node to read from, and not one of `tried` while there is another. If every node is ejected, one that
     /// responds comes before a silent one, and then the one that returns soonest. So a wrong ejection refuses no call.
     pub fn pick(&self, tried: &[Arc<Node>]) -> Arc<Node> {
+        self.pick_among(self.for_reads(&self.view()), tried)
+    }
+
+    /// The same for a call that reads no alerts, and so may leave home.
+    pub fn pick_any(&self, tried: &[Arc<Node>]) -> Arc<Node> {
+        self.pick_among(self.usable(&self.view()), tried)
+    }
+
+    fn pick_among(&self, routes: Vec<Route<'_>>, tried: &[Arc<Node>]) -> Arc<Node> {
         self.note_use();
         let now = Instant::now();
-        let mut candidates = self.candidates(now);
+        let mut candidates = self.candidates_among(routes, now);
         if let Some(node) = self.pick_in_favour(&candidates, tried, now) {
             return node;
         }
@@ -84,32 +93,32 @@ impl Routing {
     }
 
     fn pick_in_favour(&self, candidates: &[Candidate], tried: &[Arc<Node>], now: Instant) -> Option<Arc<Node>> {
-        // Only a first attempt may try a node whose ejection is over.
+        // Only a first attempt may try a node whose ejection is over. It does so at any cost, or a distant node would
+        // stay ejected.
         let is_fit = |it: &&Candidate| it.favour == Favour::Good || tried.is_empty() && it.may_be_tried();
         let fit = candidates.iter().filter(is_fit).filter(|it| !is_among(tried, &it.node));
-        let chosen = fit.min_by_key(|it| (it.is_reserve, it.cost + self.random.jitter(JITTER, 0.0..1.0)))?;
+        let chosen = fit.min_by_key(|it| {
+            (it.is_reserve, it.favour != Favour::Trial, it.cost + self.random.jitter(JITTER, 0.0..1.0))
+        })?;
         if chosen.favour == Favour::Trial {
             chosen.node.begin_trial(now);
         }
         Some(chosen.node.clone())
     }
 
-    /// The usable nodes. If there are none, the members all the same, whose responses are then discarded.
     fn candidates(&self, now: Instant) -> Vec<Candidate> {
+        self.candidates_among(self.for_reads(&self.view()), now)
+    }
+
+    /// If there are no routes, it takes the members all the same, whose responses are then discarded.
+    fn candidates_among(&self, routes: Vec<Route<'_>>, now: Instant) -> Vec<Candidate> {
         let view = self.view();
-        let mut routes = self.usable(&view);
-        self.keep_at_home(&mut routes);
-        if routes.is_empty() {
-            routes = self.direct(&view);
-            if routes.iter().any(|it| self.site_of(it) == Site::Home) {
-                self.keep_at_home(&mut routes);
-            }
-        }
+        let routes = if routes.is_empty() { self.direct(&view) } else { routes };
         let distance = |route: &Route<'_>| route.node.measured().distance(self.site_of(route));
         // A site without a voter may be a port. A health check over its thin link takes longer than one to any voter.
         let is_outpost = |route: &Route<'_>| {
             let voters = || routes.iter().filter(|it| it.member.is_some_and(|it| it.voter));
-            route.member.is_some_and(|it| !it.voter && !view.has_voter_in(&it.data_centre))
+            route.member.is_some_and(|it| !view.has_voter_in(&it.data_centre))
                 && self.site_of(route) != Site::Home
                 && voters().filter(|it| it.node.responds()).all(|it| distance(route) > distance(it) + REPLICA_MARGIN)
         };
@@ -135,10 +144,28 @@ impl Routing {
         }
     }
 
-    pub(super) fn keep_at_home(&self, routes: &mut Vec<Route<'_>>) {
-        if self.cluster.reads_only_at_home {
-            routes.retain(|it| self.site_of(it) == Site::Home);
+    /// The routes that a read may take. One that must stay at home takes no gateway, which can lead anywhere.
+    pub(super) fn for_reads<'a>(&self, view: &'a TopologyView) -> Vec<Route<'a>> {
+        if !self.cluster.reads_only_at_home {
+            return self.usable(view);
         }
+        self.direct(view).into_iter().filter(|it| self.site_of(it) == Site::Home).collect()
+    }
+
+    /// Fails if reads must stay at home, and this client's set-up makes that impossible.
+    pub fn check_home(&self) -> Result<(), Error> {
+        let Some(home) = self.cluster.data_centre.as_ref().filter(|_| self.cluster.reads_only_at_home) else {
+            return Ok(());
+        };
+        let view = self.view();
+        let why = if self.for_reads(&view).is_empty() {
+            "which has no node"
+        } else if self.is_behind_gateway(&view) && self.other_seeds(&view).iter().any(|it| it.responds()) {
+            "but only a load balancer or tunnel is reachable, which can lead to any node"
+        } else {
+            return Ok(());
+        };
+        Err(Error::configuration(format!("reads must stay in the data centre '{home}', {why}")))
     }
 
     /// Ejects a node that is much slower than the others, apart from its distance and this client's own load.
@@ -170,7 +197,8 @@ impl Routing {
         view.addresses(&self.cluster.seeds)
             .into_iter()
             .map(|(address, data_centre)| {
-                let node = self.node(address);
+                let id = view.members().iter().find(|it| it.client_address == address).map_or(0, |it| it.node_id);
+                let node = self.route_to(id, address).unwrap_or_else(|| self.node(address));
                 NodeView {
                     address: address.to_owned(),
                     data_centre: data_centre.unwrap_or_default().to_owned(),
@@ -367,6 +395,14 @@ mod tests {
         answers_in(&slow, Duration::from_millis(10)).await;
         routing.judge_pace(&slow);
         assert_eq!(slow.trouble(), None);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn an_ejected_node_gets_its_trial_although_it_is_not_the_cheapest() {
+        let routing = five_nodes(Some("edi"));
+        routing.node("n2:1").fall(Trouble::Failing, Duration::ZERO);
+        tokio::time::advance(limits::EJECTION_MIN).await;
+        assert_eq!(picks(&routing, 100)["n2:1"], 1);
     }
 
     #[tokio::test(start_paused = true)]

@@ -1,4 +1,5 @@
-//! Read latency per method, without the round trip. It is the baseline for each node's relative latency, and it sets the hedge delay.
+//! Read latency per method, without the round trip. It is the baseline for each node's relative latency, and it
+//! sets the hedge delay.
 
 use std::{collections::BTreeMap, time::Duration};
 

@@ -216,13 +216,6 @@ impl Routing {
             self.check_seeds().and(found)?;
         }
         let view = self.view();
-        if let Some(home) = self.cluster.data_centre.as_ref().filter(|_| self.cluster.reads_only_at_home)
-            && view.members().iter().all(|it| it.data_centre != *home)
-        {
-            return Err(Error::configuration(format!(
-                "reads must stay in the data centre '{home}', which has no node"
-            )));
-        }
         let mut members = view.topology().into_iter().flat_map(|topology| &topology.nodes).peekable();
         let are_foreign =
             members.peek().is_some() && members.all(|one| self.is_foreign_node(&self.node(&one.client_address)));
@@ -258,10 +251,7 @@ impl Routing {
 
     /// How many nodes a call can go to.
     pub fn node_count(&self) -> usize {
-        let view = self.view();
-        let mut routes = self.usable(&view);
-        self.keep_at_home(&mut routes);
-        routes.len().max(1)
+        self.for_reads(&self.view()).len().max(1)
     }
 
     /// Follows what a refusing node says about who leads.

@@ -1,18 +1,14 @@
 //! Keeps a connection to each member through a load balancer.
 //!
-//! A *path* is one connection to a gateway, with its own health and cost. The balancer chooses its member. So the client
-//! opens paths until every member has one, and then closes the others.
+//! A *path* is one connection to a gateway, with its own health and cost. The balancer chooses its member. So the
+//! client opens paths until every member has one, and then closes the others.
 
 use std::{collections::BTreeMap, sync::Arc};
 
 use tokio::time::Instant;
 
-use super::{Node, Routing, node::Said};
+use super::{Node, Routing, TopologyView, node::Said};
 use crate::limits;
-
-/// The client keeps up to this many times the paths that it wants, while some member has none. A balancer that counts
-/// connections would otherwise choose the same member again and again.
-const SURPLUS_FACTOR: usize = 2;
 
 #[derive(Default)]
 pub(super) struct Paths {
@@ -23,20 +19,25 @@ pub(super) struct Paths {
     replaced_at: Option<Instant>,
 }
 
+fn is_untried(node: &Arc<Node>) -> bool {
+    matches!(node.said(), Said::NotTried)
+}
+
 impl Routing {
     pub(super) fn paths(&self) -> Vec<Arc<Node>> {
         self.paths.lock().open.clone()
     }
 
+    /// True once every member has failed to respond at its own address.
+    pub(super) fn is_behind_gateway(&self, view: &TopologyView) -> bool {
+        !self.direct(view).iter().any(|it| it.node.responds() || is_untried(&it.node))
+    }
+
     /// Only the watcher calls this. Calls in flight keep a closed path to their end.
     pub(super) fn tend_paths(&self, now: Instant) {
         let (view, mut open) = (self.view(), self.paths());
-        let is_untried = |node: &Arc<Node>| matches!(node.said(), Said::NotTried);
         let mut gateways = self.other_seeds(&view);
-        if gateways.is_empty()
-            || view.members().len() < 2
-            || self.direct(&view).iter().any(|it| it.node.responds() || is_untried(&it.node))
-        {
+        if gateways.is_empty() || view.members().len() < 2 || !self.is_behind_gateway(&view) {
             return self.paths.lock().open.clear();
         }
         if open.iter().any(is_untried) {
@@ -49,8 +50,11 @@ impl Routing {
             left.map(|left| *left -= 1).is_some()
         };
         let mut surplus = Vec::from_iter(open.extract_if(.., |node| !is_needed(node)));
-        let missing: usize = wanted.values().sum();
-        let open_max = SURPLUS_FACTOR * each * view.members().len();
+        // A balancer usually lacks the read replicas at sites without voters.
+        let expected = || view.members().iter().filter(|it| view.has_voter_in(&it.data_centre));
+        let missing: usize = expected().map(|it| wanted[&it.node_id]).sum();
+        // It keeps a surplus meanwhile, or a balancer that counts connections would choose the same member again.
+        let open_max = open.len() + missing + each * expected().count();
         gateways.retain(|it| self.said_by(it).is_some());
 
         let mut paths = self.paths.lock();

@@ -77,8 +77,8 @@ async fn watch(routing: Arc<Routing>) {
         for node in routing.known_nodes() {
             // A distant node is checked less often, as its timeout is longer.
             let spacing = (node.timeout(limits::LOOK_TIMEOUT) - limits::LOOK_TIMEOUT) / 4;
-            let is_due = checked_at.get(node.address()).is_none_or(|at| now >= *at + spacing);
-            if asks_all || is_due && needs_look(&node, is_busy, now) {
+            let is_due = |at: &Instant| now >= *at + spacing && needs_look(&node, is_busy, now);
+            if asks_all || checked_at.get(node.address()).is_none_or(is_due) {
                 checked_at.insert(node.address().to_owned(), now);
                 looks.push(look(node));
             }

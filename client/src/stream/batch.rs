@@ -43,8 +43,8 @@ pub struct BatchAnswer {
 }
 
 impl AlertClient {
-    /// Runs many searches, on several nodes if that is faster. Each query gets one result, in any order, with the caller's
-    /// key. Keys must be unique in the batch. A query above 512 KiB is not sent and gets the error `REQUEST`.
+    /// Runs many searches, on several nodes if that is faster. Each query gets one result, in any order, with the
+    /// caller's key. Keys must be unique in the batch. A query above 512 KiB is not sent and gets the error `REQUEST`.
     ///
     /// `queries` is read only as fast as results arrive. If a connection is lost, the unanswered queries are resent to
     /// another node under the same `search_id`. They count against the agreement's quota again. The batch also leaves a

@@ -55,6 +55,16 @@ impl Course {
         limits::STREAM_ATTEMPT_STALL.min((stall / 3).max(limits::READ_ATTEMPT)).min(stall)
     }
 
+    /// Waits for a node of the configured cluster, and fails if the stream may go to none.
+    pub async fn find_cluster(&self, to_leader: bool) -> Result<(), Error> {
+        self.client.find_cluster(self.stall()).await?;
+        if to_leader || self.client.defaults().only_node.is_some() {
+            Ok(())
+        } else {
+            self.client.routing().check_home()
+        }
+    }
+
     /// The node for the next connection: with `to_leader` the one that leads, where that is known.
     pub fn choose(&self, to_leader: bool) -> Arc<Node> {
         let routing = self.client.routing();
@@ -66,7 +76,7 @@ impl Course {
         }
         match &self.client.defaults().only_node {
             Some(address) => routing.node(address),
-            None if to_leader => routing.leader().unwrap_or_else(|| routing.pick(&self.tried)),
+            None if to_leader => routing.leader().unwrap_or_else(|| routing.pick_any(&self.tried)),
             None => routing.pick(&self.tried),
         }
     }

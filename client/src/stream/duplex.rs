@@ -250,7 +250,7 @@ impl<D: Duplex> Driver<D> {
                 }
             }
             let stall = self.course.stall();
-            if let Err(error) = self.course.client.find_cluster(stall).await {
+            if let Err(error) = self.course.find_cluster(D::TO_LEADER).await {
                 return self.say(error).await;
             }
             if D::TO_LEADER {

@@ -143,7 +143,7 @@ impl<R: Resume> State<R> {
         let (node, messages) = match &mut self.connection {
             Some(connection) => connection,
             None => {
-                self.course.client.find_cluster(self.course.stall()).await?;
+                self.course.find_cluster(false).await?;
                 let node = self.course.choose(false);
                 let request = self.course.headers.request(self.request.clone());
                 let (channel, patience) =

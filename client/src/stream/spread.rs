@@ -1,13 +1,13 @@
 //! Spreads a batch over several nodes. Each gets a stream, which fails over by itself.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 use alert_proto::v1 as pb;
 use futures::{
     StreamExt,
     stream::{BoxStream, SelectAll},
 };
-use tokio::sync::mpsc;
+use tokio::{sync::mpsc, time::timeout};
 use tokio_stream::wrappers::UnboundedReceiverStream;
 
 use super::{
@@ -24,6 +24,8 @@ use crate::{
 /// With fewer queries in flight, a batch keeps to its stream. Each stream takes one of its node's slots.
 const SPREAD_FROM: usize = 2 * BATCH_MESSAGE_QUERIES;
 const STREAMS_MAX: usize = 8;
+/// If the caller reads no result for this long, the queries in flight wait for it, and not for their nodes.
+const READER_PAUSE: Duration = Duration::from_millis(20);
 
 /// One stream of the batch.
 struct Part {
@@ -39,8 +41,8 @@ struct Spread {
     /// The part that got the last queries.
     last: usize,
     results: SelectAll<Answers<BatchAnswer>>,
-    /// By key.
-    in_flight: BTreeMap<String, Batched>,
+    /// By key. `None` once the query no longer counts as its node's load.
+    in_flight: BTreeMap<String, Option<Batched>>,
 }
 
 pub(super) fn start(course: Course, batch: Batch, queries: BoxStream<'static, pb::KeyedQuery>) -> Answers<BatchAnswer> {
@@ -61,6 +63,9 @@ impl Spread {
                 Some(result) = self.results.next() => match result {
                     Ok(found) => {
                         self.in_flight.remove(&found.answer.key);
+                        if timeout(READER_PAUSE, out.reserve()).await.is_err() {
+                            self.in_flight.values_mut().for_each(|load| *load = None);
+                        }
                         if out.send(Ok(found)).await.is_err() {
                             return;
                         }
@@ -88,7 +93,7 @@ impl Spread {
 
     async fn send(&mut self, message: Vec<pb::KeyedQuery>) -> Result<(), Error> {
         if self.parts.is_empty() {
-            self.course.client.find_cluster(self.course.stall()).await?;
+            self.course.find_cluster(false).await?;
         }
         if self.parts.is_empty() || self.in_flight.len() >= SPREAD_FROM {
             self.choose_part();
@@ -96,7 +101,7 @@ impl Spread {
         let part = &self.parts[self.last];
         let node = part.place.lock().clone();
         for query in message {
-            if self.in_flight.insert(query.key.clone(), node.add_to_batch()).is_some() {
+            if self.in_flight.insert(query.key.clone(), Some(node.add_to_batch())).is_some() {
                 return Err(duplex::double_key(query.key));
             }
             // A stream that has failed reports that among its results.

@@ -13,9 +13,10 @@ use crate::{
 #[derive(Debug, Clone, PartialEq)]
 #[non_exhaustive]
 pub enum Event {
-    /// The id and the record of an alert that was created or changed.
+    /// The id and the record of an alert that was created or changed. A bureau also gets its own drafts and ended
+    /// alerts, so it must check the record's state.
     Changed(String, Box<pb::AlertRecord>),
-    /// The id of an alert that has ended, or that the caller may no longer see.
+    /// The id of an alert that the caller may no longer see. For all but its owner, that includes an ended one.
     Removed(String),
     /// Every change before this time has been delivered. It comes about every 2 s.
     CaughtUp(SystemTime),

@@ -46,6 +46,9 @@ impl AlertClient {
             let (Some(info), Some(before)) = (record.info, record.alert) else {
                 return Err(Error::protocol("the response has no record"));
             };
+            if info.state() == pb::AlertState::Deleted {
+                return Err(Error::local(codes::WRONG_STATE, "the alert is cancelled; create a new one"));
+            }
             // An update would remove them.
             if !record.sections_withheld.is_empty() {
                 let sections = record.sections_withheld.join(", ");

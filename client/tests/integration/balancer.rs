@@ -69,6 +69,7 @@ async fn reads_reach_both_followers_and_writes_the_leader_whatever_the_balancer_
         assert_eq!(searched(&cluster, &client, 3).await, [2, 3]);
         let opened = connections.load(Ordering::Relaxed);
         assert_eq!(searched(&cluster, &client, 20).await, [2, 3]);
+        assert!(client.nodes().iter().all(|it| it.trouble.is_none()), "{:?}", client.nodes());
         cluster.state().calls.clear();
         client.create(pb::CreateRequest::new(passport("1", 1))).await.unwrap();
         assert_eq!((cluster.state().calls[0].0, connections.load(Ordering::Relaxed)), (1, opened));
@@ -92,4 +93,18 @@ async fn a_tunnel_to_one_node_is_not_flooded_with_connections() {
     let (client, connections) = behind(&cluster, &[2]);
     assert_eq!(searched(&cluster, &client, 60).await, [2]);
     assert!(connections.load(Ordering::Relaxed) <= 7 + 2 * 12, "{connections:?}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn reads_that_must_stay_at_home_are_refused_and_writes_are_not() {
+    let cluster = FakeCluster::in_memory(3);
+    let balancer = Balancer { nodes: cluster.connector().into(), order: &[2, 3, 1], connections: Arc::default() };
+    let builder = cluster.builder_with_seeds(vec![FRONT.into()]).connector(Arc::new(balancer));
+    let client = builder.data_centre("dc-2").reads_only_at_home().build().unwrap();
+    client.create(pb::CreateRequest::new(passport("1", 1))).await.unwrap();
+    sleep(Duration::from_millis(100)).await;
+    let query = pb::Query::document("X1");
+    for error in [client.check(query.clone()).await.unwrap_err(), client.check_all([query]).await.unwrap_err()] {
+        assert!(error.message.contains("only a load balancer"), "{error}");
+    }
 }

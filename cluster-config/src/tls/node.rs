@@ -135,8 +135,8 @@ impl NodeTls {
         &self.own.lists.recent
     }
 
-    /// Fails if a record of `earlier` is unreadable, or if a CRL in force is older than one of them; a partner with such
-    /// a CRL is refused instead. Returns the newest versions known.
+    /// Fails if a record of `earlier` is unreadable, or if a CRL in force is older than one of them; a partner with
+    /// such a CRL is refused instead. Returns the newest versions known.
     pub fn require_crls(&self, earlier: CrlVersions) -> Result<CrlVersions, TlsError> {
         let section = self.section.lock().unwrap_or_else(PoisonError::into_inner);
         let mut checked = self.history.lock().unwrap_or_else(PoisonError::into_inner);
@@ -205,8 +205,8 @@ impl NodeTlsSet {
         &self.faults
     }
 
-    /// One sentence for each revoked CA that is still in a CA file, each CRL that is in force but in no file, each CA of
-    /// a partner that has another entry's rights, and each CA that is not supported.
+    /// One sentence for each revoked CA that is still in a CA file, each CRL that is in force but in no file, each CA
+    /// of a partner that has another entry's rights, and each CA that is not supported.
     pub fn warnings(&self) -> Vec<String> {
         self.trust.warnings()
     }

@@ -155,14 +155,17 @@ async fn serve_connection<S: Routes + Clone + Send + Sync + 'static>(
     let too_old = async {
         let Some(age) = api.options().connection_age.filter(|_| may_move) else { return pending().await };
         sleep_until(opened_at + with_jitter(age, api.host().clock.boot())).await;
-        match first.get() {
-            Some((_, Some(authority))) if is_own_address(&api, authority.as_str()) => pending().await,
-            Some((Version::HTTP_2, _)) => aged.cancel(),
-            _ => {
-                aged.cancel();
-                pending().await
+        while first.get().is_none() {
+            sleep(STAY.1).await;
+        }
+        let (version, authority) = first.get().expect("it was awaited");
+        if !authority.as_ref().is_some_and(|it| is_own_address(&api, it.as_str())) {
+            aged.cancel();
+            if *version == Version::HTTP_2 {
+                return;
             }
         }
+        pending().await
     };
     let should_move = async {
         tokio::select! {

@@ -26,8 +26,8 @@ pub struct Written {
 }
 
 impl Store {
-    /// Copies the pieces that the store cannot return, and then writes the index. After a failure, the next backup reuses the
-    /// pieces that were copied.
+    /// Copies the pieces that the store cannot return, and then writes the index. After a failure, the next backup
+    /// reuses the pieces that were copied.
     pub async fn write(&self, index: &Index, source: &dyn Source) -> Result<Written, Error> {
         self.claim(&Owner::of(index), (index.epoch, index.log_index)).await?;
         let pending = index_name(PENDING, &index.id);

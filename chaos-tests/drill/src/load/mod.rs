@@ -151,7 +151,10 @@ impl Load {
             let shared = (results.clone(), writer);
             let writes = Stream::start(every(settings.writes_per_s), move |_| {
                 let (results, bureau) = shared.clone();
-                async move { results.timed(Service::Write, index, results.registers.write(&bureau).map_ok(|()| None)).await }
+                async move {
+                    let write = results.registers.write(&bureau).map_ok(|()| None);
+                    results.timed(Service::Write, index, write).await
+                }
             });
             let shared = (results.clone(), searcher);
             let searches = Stream::start(every(settings.searches_per_s), move |number| {

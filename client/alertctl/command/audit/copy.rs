@@ -45,7 +45,8 @@ pub struct Archives {
 /// The nodes' `backup.audit_store`.
 #[derive(clap::Args)]
 pub struct Stored {
-    /// Also read the audit archive in this store: a directory, s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX?OPTIONS.
+    /// Also read the audit archive in this store: a directory, s3://BUCKET/PREFIX or
+    /// azure://ACCOUNT/CONTAINER/PREFIX?OPTIONS.
     #[arg(long, value_name = "STORE", requires = "identity", group = "copies")]
     store: Option<String>,
     /// A file with an age secret key for that archive. May be repeated.

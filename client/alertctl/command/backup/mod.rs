@@ -21,7 +21,8 @@ use crate::{
 pub struct Backup {
     #[command(subcommand)]
     verb: Option<Verb>,
-    /// Take a backup into this store: a directory, s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX?OPTIONS. Expired backups there are deleted.
+    /// Take a backup into this store: a directory, s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX?OPTIONS.
+    /// Expired backups there are deleted.
     #[arg(long, value_name = "STORE", required = true)]
     to: Option<String>,
     #[command(flatten)]

@@ -39,4 +39,5 @@ async fn concurrent_changes_are_all_kept_and_a_cancelled_alert_is_gone() {
     assert!([codes::REQUEST, codes::NOT_PERMITTED].contains(&&*refused.code), "{refused:?}");
     assert_eq!(bureau.cancel_alert(&id, "located").await.unwrap().state, AlertState::Deleted);
     assert_eq!(verdict(numbers[0]).await, Verdict::Clear);
+    assert_eq!(add(numbers[0]).await.unwrap_err().code, codes::WRONG_STATE);
 }

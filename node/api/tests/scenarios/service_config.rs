@@ -29,12 +29,13 @@ fn the_service_config_retries_every_safe_method() {
         "retryableStatusCodes": ["UNAVAILABLE"],
     });
     // A channel takes the first policy that it knows. Outlier detection leaves a silent node without keepalive pings.
+    // It counts every error, so it must never eject the only address, such as a load balancer's.
     let round_robin = json!({"round_robin": {}});
     let outliers = json!({
-        "interval": "2s",
+        "interval": "1s",
         "baseEjectionTime": "30s",
         "maxEjectionPercent": 30,
-        "failurePercentageEjection": {"threshold": 90, "minimumHosts": 1, "requestVolume": 1},
+        "failurePercentageEjection": {"threshold": 90, "minimumHosts": 2, "requestVolume": 1},
         "childPolicy": [round_robin],
     });
     let text = format!(

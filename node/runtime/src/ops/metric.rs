@@ -137,8 +137,8 @@ metrics! {
     STATE_BYTES: gauge = "alertstore_state_bytes";
     /// Bytes of the state that compaction has yet to rewrite.
     COMPACTION_PENDING: gauge = "alertstore_compaction_pending_bytes";
-    /// Expiry time of each certificate, CA, CRL and agreement, in seconds since the Unix epoch, by kind and name. Of the
-    /// callers it has only the earliest.
+    /// Expiry time of each certificate, CA, CRL and agreement, in seconds since the Unix epoch, by kind and name. Of
+    /// the callers it has only the earliest.
     EXPIRES: gauge = "alertstore_expires_seconds";
     /// Expiry time of this node's certificate, in seconds since the Unix epoch.
     CERTIFICATE_EXPIRES: gauge = "alertstore_certificate_expires_seconds";

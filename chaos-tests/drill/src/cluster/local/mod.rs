@@ -165,8 +165,11 @@ impl Local {
     pub fn clients(&self) -> anyhow::Result<Clients> {
         let site = |name: &String| {
             let [bureau, search] = ["bureau", "search"].map(|role| self.client(role, Some(name)));
-            let behind =
-                |balancer: &Balancer, role| anyhow::Ok(balancer.client(self.cluster.client_config(role)?)?.build()?);
+            let behind = |balancer: &Balancer, role| {
+                let mut config = self.cluster.client_config(role)?;
+                config.cluster.data_centre = None;
+                anyhow::Ok(balancer.client(config)?.build()?)
+            };
             let balanced = self.balancer.as_ref().map(|it| anyhow::Ok([behind(it, "bureau")?, behind(it, "search")?]));
             anyhow::Ok(SiteClients {
                 name: name.clone(),
