@@ -65,7 +65,7 @@ help:
 	@echo "make package-test  unpack the package elsewhere, form a cluster, search and run a drill"
 	@echo "make kubernetes-test  install the Helm chart on a local control plane, and drill its pods as containers"
 	@echo "make rules-test    make each Prometheus alert rule fire"
-	@echo "make bench         searches and writes beside etcd and PostgreSQL, and on 1 to 3 replicas (about 10 minutes)"
+	@echo "make bench         searches and writes beside etcd and PostgreSQL, and on 3 and 5 nodes (about 20 minutes)"
 	@echo "make national      load a national store, and drill it under load (ONE_NODE=, THREE_NODES=, NATIONAL_DATA=)"
 	@echo "make sim           simulate $(SEEDS) clusters from seed $(FIRST) on (SEEDS=, FIRST=)"
 	@echo "make mutants       inject each mutant, and count the seeds until the simulator detects it"
