@@ -156,9 +156,6 @@ impl<'a> Attempts<'a> {
         if !(is_bound && matches!(shape.kind, Kind::Admin | Kind::AdminRead)) {
             find_cluster(self.routing, self.budgets, self.manner.only_node, limit).await?;
         }
-        if shape.kind == Kind::Read && !is_bound {
-            self.routing.check_home()?;
-        }
         if matches!(shape.kind, Kind::Write | Kind::Admin) && !is_bound {
             self.routing.first_look(limits::TOPOLOGY_FIRST_WAIT.min(limit / 2)).await;
         }
@@ -198,6 +195,9 @@ impl<'a> Attempts<'a> {
                     let at = now + self.routing.random().jitter(limits::RETRY_BUDGET_POLL, 0.5..1.5);
                     next = Some(Launch { at: at.min(self.deadline), ..launch });
                     continue;
+                }
+                if shape.kind == Kind::Read && self.manner.only_node.is_none() {
+                    self.routing.check_home()?;
                 }
                 let node = self.choose(shape.kind);
                 let mut sent = request.clone();

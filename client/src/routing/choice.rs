@@ -107,7 +107,9 @@ impl Routing {
     }
 
     fn candidates(&self, now: Instant) -> Vec<Candidate> {
-        self.candidates_among(self.for_reads(&self.view()), now)
+        let view = self.view();
+        let routes = self.for_reads(&view);
+        if routes.is_empty() { Vec::new() } else { self.candidates_among(routes, now) }
     }
 
     /// If there are no routes, it takes the members all the same, whose responses are then discarded.

@@ -5,7 +5,10 @@ use crate::program::{ABORTED, HELD, INCONCLUSIVE, Running, Workspace, scenario};
 #[tokio::test]
 async fn a_listed_scenario_can_be_copied_and_planned() {
     let workspace = Workspace::new();
-    assert_eq!(workspace.run("list", HELD, "leader-killed").await.lines().count(), 31);
+    assert_eq!(
+        workspace.run("list", HELD, "leader-killed").await.lines().count(),
+        alert_drill::scenario::SHIPPED.len()
+    );
     workspace.write("mine.toml", &workspace.run("list rolling-restart", HELD, "[[faults]]").await);
     let plan = workspace.run("plan mine.toml", HELD, "2 of 3 voters left, 2 needed: quorum kept").await;
     assert_eq!(plan.matches("stop node:").count(), 3, "{plan}");
