@@ -43,8 +43,6 @@ const MIB: usize = 1 << 20;
 const VERIFY_CACHE_BYTES: usize = 16 * MIB;
 /// By default, HAProxy takes a node out after three failed checks, two seconds apart.
 const DRAIN: Duration = Duration::from_secs(7);
-/// Long enough that the handshakes cost little.
-const CONNECTION_AGE: Duration = Duration::from_secs(120);
 
 /// Why a node does not start. Each is one sentence that an operator can act on.
 #[derive(Debug, Error)]
@@ -96,7 +94,7 @@ pub struct StartOptions {
     #[arg(long, env = "ALERTD_DRAIN_S", value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(..=3600))]
     pub drain_s: Option<u64>,
     /// Ask callers behind a load balancer to reconnect after about this long, so that they spread evenly again.
-    /// Default: 120. 0 turns it off.
+    /// Default: never. A generated cluster sets 120.
     #[arg(long, env = "ALERTD_CONNECTION_AGE_S", value_name = "SECONDS")]
     #[arg(value_parser = clap::value_parser!(u64).range(..=86_400))]
     pub connection_age_s: Option<u64>,
@@ -244,8 +242,7 @@ impl Server {
             },
             connector: Arc::new(TcpConnector::new(Arc::clone(&transport))),
             options: ApiOptions {
-                connection_age: Some(options.connection_age_s.map_or(CONNECTION_AGE, Duration::from_secs))
-                    .filter(|it| !it.is_zero()),
+                connection_age: options.connection_age_s.filter(|it| *it > 0).map(Duration::from_secs),
                 ..ApiOptions::of(&config.limits, &config.policy)
             },
             host,

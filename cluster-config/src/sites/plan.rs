@@ -314,6 +314,8 @@ impl Plan {
     pub fn options(&self, directory: &str) -> Vec<(&'static str, Option<String>)> {
         let mut all =
             vec![("await-load", None), ("bar-removed", None), ("home-country", Some(self.sites.country.clone()))];
+        // Long enough that the handshakes cost little.
+        all.push(("connection-age-s", Some("120".into())));
         if self.sites.officer_policy.is_some() {
             all.push(("officer-policy", Some(format!("{directory}/{OFFICER_POLICY}"))));
         }

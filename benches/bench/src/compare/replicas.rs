@@ -3,11 +3,11 @@
 //! All nodes run on one machine, so each gets the same small CPU quota. A node then adds capacity, as another machine
 //! would. The client chooses the nodes by itself.
 
-use std::{collections::BTreeMap, io, net::SocketAddr, path::Path, sync::Arc, time::Duration};
+use std::{collections::BTreeMap, net::SocketAddr, path::Path, sync::Arc, time::Duration};
 
-use alert_client::{AlertClient, AlertClientBuilder, BoxFuture, Connector, Io, TlsConnector};
+use alert_client::{AlertClient, AlertClientBuilder};
 use alert_cluster_config::identity::roles;
-use alert_harness::process::{Balancer, Links, LocalCluster};
+use alert_harness::process::{Balancer, Links, LocalCluster, site_connector};
 use alert_synth::Questions;
 use anyhow::{Context, ensure};
 
@@ -183,9 +183,9 @@ impl Sites {
         let mut config = self.cluster().client_config(roles::SEARCH)?;
         (config.cluster.seeds, config.cluster.data_centre) = (self.target.addresses().into(), None);
         let own = self.addresses[site].values().map(SocketAddr::to_string);
-        let routes = self.target.addresses().iter().cloned().zip(own).collect();
-        let connector = SiteConnector { routes, tls: TlsConnector::new(self.target.tls(roles::SEARCH)?) };
-        Ok(AlertClient::builder().config(&config).connector(Arc::new(connector)))
+        let routes: BTreeMap<_, _> = self.target.addresses().iter().cloned().zip(own).collect();
+        let connector = site_connector(self.target.tls(roles::SEARCH)?, move |address| routes.get(address).cloned());
+        Ok(AlertClient::builder().config(&config).connector(connector))
     }
 
     /// The first one uses a single node.
@@ -215,17 +215,5 @@ impl Sites {
         config.cluster.data_centre = None;
         all.push(SetUp { name: "through HAProxy", client: balancer.client(config)?.build()?, nearest: one });
         Ok((all, Some(balancer)))
-    }
-}
-
-/// Connects over the links of one site.
-struct SiteConnector {
-    routes: BTreeMap<String, String>,
-    tls: TlsConnector,
-}
-
-impl Connector for SiteConnector {
-    fn connect(&self, address: &str) -> BoxFuture<io::Result<Box<dyn Io>>> {
-        self.tls.connect(self.routes.get(address).map_or(address, String::as_str))
     }
 }

@@ -5,7 +5,7 @@
 //! * [`LoopDisk`]: injects power loss (root only)
 //! * [`SickDisk`]: makes fsync fail or stall (root only)
 //! * [`FakeClock`]: makes one node's wall clock jump (needs libfaketime)
-//! * [`Links`]: partitions and heals links in either direction, without root
+//! * [`Links`]: partitions and heals links in either direction, without root; [`site_connector`] puts a client on them
 //! * [`not_run`]: reports a test that this machine cannot run
 //! * [`wait_until`]: waits for a condition; [`block_on`] serves tests that are not async
 //! * [`Standstill`]: measures scheduler delay, for timing assertions
@@ -48,6 +48,7 @@ mod node;
 mod not_run;
 mod ports;
 mod scheduler_delay;
+mod site_connector;
 mod socket_inode;
 mod spawn;
 mod wait;
@@ -65,5 +66,6 @@ pub use links::{CLIENTS, Links};
 pub use node::{FileFound, NodeProcess, State};
 pub use not_run::not_run;
 pub use scheduler_delay::{Standstill, Waited, processor_time};
+pub use site_connector::site_connector;
 pub use spawn::{kill_group, signal, spawn};
 pub use wait::{block_on, wait_until};

@@ -1,9 +1,9 @@
 //! The network of a local cluster: the delay between sites, and network faults. It needs no root.
 
-use std::{collections::BTreeMap, io, sync::Arc, time::Duration};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
-use alert_client::{BoxFuture, ClientConfig, ClientTls, Connector, Io, TlsConnector};
-use alert_harness::process::{CLIENTS, Links, LocalCluster, NodeProcess};
+use alert_client::{ClientConfig, ClientTls, Connector};
+use alert_harness::process::{CLIENTS, Links, LocalCluster, NodeProcess, site_connector};
 use parking_lot::Mutex;
 
 use crate::scenario::{Fault, Kind, Shape};
@@ -64,8 +64,9 @@ impl Network {
     /// A connector for the clients of a site, or for those in no site.
     pub fn connector(&self, config: &ClientConfig, site: Option<&str>) -> anyhow::Result<Arc<dyn Connector>> {
         let found = self.sites.iter().find(|(id, name)| !is_node(**id) && name.as_deref() == site);
-        let tls = TlsConnector::new(Arc::new(ClientTls::open(&config.tls)?));
-        Ok(Arc::new(SiteConnector { clients: found.map_or(CLIENTS, |(id, _)| *id), routes: self.routes.clone(), tls }))
+        let (clients, routes) = (found.map_or(CLIENTS, |(id, _)| *id), self.routes.clone());
+        let route = move |address: &str| routes.lock().get(&(clients, address.to_owned())).cloned();
+        Ok(site_connector(Arc::new(ClientTls::open(&config.tls)?), route))
     }
 
     /// Limits the bandwidth between a node and each other node for the rest of the drill.
@@ -114,18 +115,4 @@ impl Network {
 
 fn is_node(id: u64) -> bool {
     id != CLIENTS && id < FIRST_SITE
-}
-
-/// Connects through the proxies of one group of clients.
-struct SiteConnector {
-    clients: u64,
-    routes: Routes,
-    tls: TlsConnector,
-}
-
-impl Connector for SiteConnector {
-    fn connect(&self, address: &str) -> BoxFuture<io::Result<Box<dyn Io>>> {
-        let routes = self.routes.lock();
-        self.tls.connect(routes.get(&(self.clients, address.to_owned())).map_or(address, String::as_str))
-    }
 }
