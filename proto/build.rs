@@ -40,6 +40,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         "upgrade",
         "recovery",
         "shutdown",
+        "sites",
         "access",
         "trust",
         "callers",

@@ -199,6 +199,8 @@ pub enum Command {
     Status(command::status::Status),
     /// Bootstrap the cluster and change its membership.
     Cluster(command::cluster::Cluster),
+    /// Show the sites, set their maximum age of data, and take one out of leadership.
+    Site(command::site::Site),
     /// Show the identity that the nodes give your certificate.
     Whoami,
     /// Add, change and remove callers on the running cluster.

@@ -172,6 +172,7 @@ async fn dispatch(app: App, command: Command) -> Result<Exit, Failure> {
         Command::Erase(arguments) => command::change::erase(&app, arguments).await,
         Command::Status(arguments) => command::status::run(&app, arguments).await,
         Command::Cluster(arguments) => command::cluster::run(&app, arguments).await,
+        Command::Site(arguments) => command::site::run(&app, arguments).await,
         Command::Whoami => whoami::run(&app).await,
         Command::Caller(arguments) => command::caller::run(&app, arguments).await,
         Command::OfficerPolicy(arguments) => command::officer_policy::run(&app, arguments).await,

@@ -144,6 +144,20 @@ impl Admin {
         result
     }
 
+    /// Says whether a quorum of ready voters remains without all members of `sites`, and without `node_ids`.
+    ///
+    /// # Errors
+    /// A site or a node is unknown, or there is no quorum. Releases before 0.5.0 return UNIMPLEMENTED.
+    pub async fn may_stop_together(
+        &self,
+        sites: &[String],
+        node_ids: &[u64],
+    ) -> Result<pb::MayStopTogetherResponse, Error> {
+        self.client
+            .call(pb::MayStopTogetherRequest { sites: sites.into(), node_ids: node_ids.into(), context: None })
+            .await
+    }
+
     /// Returns the status of `leader`, or of another member if no known address leads to the leader.
     ///
     /// # Errors
@@ -177,6 +191,14 @@ impl Admin {
     /// [`Error`] if the call was rejected or got no response.
     pub async fn promote(&self, node_id: u64) -> Result<pb::MembershipResponse, Error> {
         self.client.call(pb::PromoteRequest { node_id, context: None }).await
+    }
+
+    /// Makes a voter a read replica. Only [`promote`](Self::promote) gives it a vote again.
+    ///
+    /// # Errors
+    /// `ADMIN_REFUSED` if it is the leader, or if no quorum would be left; another [`Error`] if the call got no response.
+    pub async fn demote(&self, node_id: u64) -> Result<pb::MembershipResponse, Error> {
+        self.client.call(pb::DemoteRequest { node_id, context: None }).await
     }
 
     /// Removes a node from the cluster. Its id can never be reused.
@@ -292,6 +314,8 @@ admin_calls! {
     Admin "admin_trigger_snapshot" TriggerSnapshotRequest with context;
     AdminRead "admin_versions" GetVersionsRequest with context;
     AdminRead "admin_may_stop" MayStopRequest with context;
+    AdminRead "admin_may_stop_together" MayStopTogetherRequest with context;
+    Admin "admin_demote" DemoteRequest with context;
     AdminRead "admin_access" AccessReportRequest with context;
     Admin "admin_finalise_upgrade" FinaliseUpgradeRequest with context;
     Admin "admin_accept_loss" AcceptLossRequest with context;

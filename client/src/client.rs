@@ -4,7 +4,7 @@ use std::{sync::Arc, time::Duration};
 
 use alert_cluster_config::officer_policy::TOKEN_BYTES_MAX;
 use alert_cluster_config::tls::{ClientPem, ClientTls};
-use alert_proto::{TraceContext, v1 as pb};
+use alert_proto::{OlderData, TraceContext, Unary, v1 as pb};
 use futures::future::BoxFuture;
 use metrics::{counter, histogram};
 use tokio::time::timeout;
@@ -60,6 +60,7 @@ pub struct AlertClient {
     gaps: Option<Gaps>,
     run: Option<uuid::Uuid>,
     officer_token: Option<call::OfficerToken>,
+    accepts_age: Option<Duration>,
 }
 
 struct Shared {
@@ -107,6 +108,7 @@ impl AlertClient {
             gaps: None,
             run: None,
             officer_token: None,
+            accepts_age: None,
         }
     }
 
@@ -134,6 +136,7 @@ impl AlertClient {
             gaps: self.gaps.clone(),
             run: self.run,
             officer_token: self.officer_token.clone(),
+            accepts_age: self.accepts_age,
         }
     }
 
@@ -148,6 +151,17 @@ impl AlertClient {
     #[must_use]
     pub fn with_read_level(&self, level: pb::ReadLevel) -> Self {
         self.with_defaults(|defaults| defaults.read_level = Some(level))
+    }
+
+    /// Returns a handle whose searches accept data up to this age when no node has fresh data in time. The site's
+    /// policy must allow it too, and partners never get it. The verdict is then
+    /// [`ClearAsOf`](crate::typed::Verdict::ClearAsOf) in place of `Clear`, and the node checks the search again later.
+    ///
+    /// The age counts in whole seconds, up to a day. It applies to the bounded read level, which is the default. The
+    /// handle's searches are not multiplexed.
+    #[must_use]
+    pub fn accepting_age(&self, age: Duration) -> Self {
+        Self { accepts_age: Some(age.min(OlderData::AGE_MAX)).filter(|age| age.as_secs() > 0), ..self.clone() }
     }
 
     /// Returns a handle that sends every call to the node at `address` only. For tools and tests that query one node.
@@ -203,6 +217,7 @@ impl AlertClient {
             trace: self.trace.as_ref().and_then(|current| current()),
             run: self.run,
             officer_token: self.officer_token.clone(),
+            accepts_age: self.accepts_age,
         }
     }
 
@@ -352,9 +367,12 @@ impl AlertClient {
             request.read_options().map_or(Demand::Nothing, |read| call::fill_read(read, &self.defaults, session));
 
         let takes_old = request.read_options().is_some_and(|read| call::takes_old(read.as_ref()));
+        let accepts_older = self.accepts_age.is_some()
+            && matches!(shape.path, Some(pb::SearchRequest::PATH | pb::GetRulesRequest::PATH));
         let manner = Manner {
             headers: self.headers(),
-            needs_metadata: self.gaps.is_some() || self.run.is_some() || self.officer_token.is_some(),
+            older_after: accepts_older.then(|| limits::FRESH_WAIT.min(limit / 3)),
+            needs_metadata: accepts_older || self.gaps.is_some() || self.run.is_some() || self.officer_token.is_some(),
             only_node: self.defaults.only_node.as_deref(),
             takes_first_answer: takes_old || self.defaults.only_node.is_some(),
             limit: limit.saturating_sub(started.elapsed()),

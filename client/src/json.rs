@@ -108,6 +108,8 @@ json_messages!(
     StoredOfficerPolicy,
     OfficerPolicyChange,
     Expiries,
+    Sites,
+    MayStopTogetherResponse,
 );
 
 fn descriptor<M: JsonMessage>() -> MessageDescriptor {

@@ -54,7 +54,7 @@ pub use alert_cluster_config::{
     client::ClientTlsSection,
     tls::{ClientPem, ClientTls},
 };
-pub use alert_proto::{Gap, Grade, InvalidDate, TraceContext, v1 as pb};
+pub use alert_proto::{Gap, Grade, InvalidDate, OlderData, TraceContext, v1 as pb};
 // The crates whose types appear in this crate's signatures, so that callers need not match their versions.
 pub use bytes::{self, Bytes};
 pub use futures::{self, Stream, StreamExt};

@@ -165,3 +165,8 @@ pub const ATTACHMENT_BYTES_MAX: usize = 16 * 1024 * 1024;
 pub const PAGE_ITEMS: u32 = 100;
 /// A node whose state no quorum has confirmed for this long no longer keeps the client from a later epoch.
 pub(crate) const QUORUM_SILENCE_MAX: Duration = Duration::from_secs(10);
+
+/// A search that accepts older data looks for fresh data for this long, or for a third of its deadline.
+pub(crate) const FRESH_WAIT: Duration = Duration::from_secs(1);
+/// Then it asks a node with older data this often, while its other attempts get no response.
+pub(crate) const OLDER_POLL: Duration = Duration::from_millis(500);

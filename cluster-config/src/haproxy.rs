@@ -10,7 +10,7 @@ defaults
     mode tcp
     balance leastconn
     # A node that is unready or stopping responds with 404. It gets no new connections, and its calls finish.
-    option httpchk GET /readyz?unready=404
+    option httpchk GET /readyz?accept=fresh&unready=404
     http-check disable-on-404
     # A node that does not respond loses its connections within 7 s.
     timeout check 1500ms
@@ -46,18 +46,31 @@ pub struct Server {
 
 /// The whole file.
 pub fn config(front: &Ports, servers: &[Server]) -> String {
-    DEFAULTS.to_owned() + &listeners(front, servers)
+    DEFAULTS.to_owned() + &sections(front, servers, true)
 }
 
-/// The sections after `defaults`.
+/// The sections after `defaults`, without those for stale nodes.
 pub fn listeners(front: &Ports, servers: &[Server]) -> String {
+    sections(front, servers, false)
+}
+
+fn sections(front: &Ports, servers: &[Server], with_stale: bool) -> String {
     let section = |section: &str, port: fn(&Ports) -> Option<&String>| {
         let line = |Server { name, ports, check_port }: &Server| {
             Some(format!("    server {name} {} check port {check_port}\n", port(ports)?))
         };
         let lines = String::from_iter(servers.iter().filter_map(line));
         let bind = port(front).filter(|_| !lines.is_empty());
-        bind.map(|bind| format!("\nlisten {section}\n    bind {bind}\n{lines}")).unwrap_or_default()
+        let Some(bind) = bind else { return String::new() };
+        if !with_stale {
+            return format!("\nlisten {section}\n    bind {bind}\n{lines}");
+        }
+        format!(
+            "\nlisten {section}\n    bind {bind}\n    use_backend {section}-stale if {{ nbsrv({section}) eq 0 }}\n{lines}\n\
+             # Used only while no node is fresh.\n\
+             backend {section}-stale\n    option httpchk GET /readyz?accept=stale&unready=404\n    \
+             http-check disable-on-404\n{lines}"
+        )
     };
     section("grpc", |it| Some(&it.grpc)) + &section("http", |it| it.http.as_ref())
 }

@@ -6,6 +6,7 @@
 //! * `maintenance`: encrypted backups, the audit archive and diagnostics; [`monitor`]: detectors and metrics
 //! * [`recovery`]: guards against lost disks, restores and rollbacks
 //! * [`cluster`]: members, leader placement and administration; `jobs`: background jobs on the state
+//! * `older`: searches of older data, and their second check
 //! * `officers`: the officer policy, and OpenID Connect tokens
 //! * [`audit`]: the audit log
 //!
@@ -24,6 +25,7 @@ pub mod maintenance;
 pub mod monitor;
 #[cfg(feature = "rocksdb")]
 mod officers;
+mod older;
 pub mod preflight;
 pub mod raft;
 pub mod recovery;

@@ -17,7 +17,7 @@ use crate::{
     api::{self, ApiOptions, TokenSealer},
     assembly::{Assembly, AssemblyError, Blueprint, Extras, read_tables},
     audit::AuditOptions,
-    health::{Condition, Health, Phase},
+    health::{Condition, Health, Phase, Readiness},
     maintenance,
     monitor::{self, home, trust::remember_crls},
     net::{Port, TcpConnector, TcpServer, TlsSourceConnector, Transport},
@@ -354,8 +354,11 @@ impl Server {
         if self.options.wait_to_stop {
             self.assembly.admin.wait_to_stop().await;
         }
+        // A stale node sends callers away already, but a balancer may still be using it.
+        let stale_at = (*self.health().readiness().borrow() == Readiness::Stale).then(Instant::now);
         self.assembly.begin_drain().await;
-        let until = self.health().sends_away().await + self.options.drain_s.map_or(DRAIN, Duration::from_secs);
+        let since = stale_at.unwrap_or(self.health().sends_away().await);
+        let until = since + self.options.drain_s.map_or(DRAIN, Duration::from_secs);
         let has_others = !self.assembly.node.other_members().is_empty();
         while Instant::now() < until && (self.options.drain_s.is_some() || has_others && self.health().is_polled()) {
             sleep(Duration::from_millis(100)).await;

@@ -12,6 +12,8 @@ pub struct Findings {
     pub coincidences: u64,
     /// Why the search was incomplete; empty if it was complete.
     pub reasons: Vec<String>,
+    /// The time of the data, if the caller accepted older data and got it.
+    pub as_of: Option<prost_types::Timestamp>,
 }
 
 impl Findings {
@@ -38,22 +40,29 @@ impl Findings {
         if sources.is_empty() {
             reasons.push("no source was searched".to_owned());
         }
-        if context.is_some_and(|context| context.without_quorum) {
+        let as_of = crate::OlderData::as_of(sources, context);
+        if as_of.is_none() && context.is_some_and(|context| context.without_quorum) {
             reasons.push(crate::Gap::no_quorum("").reason);
         }
-        Self { count, coincidences, reasons }
+        Self { count, coincidences, reasons, as_of }
     }
 
     /// The findings of one query of a batch, which may have been rejected alone.
     pub fn of_batch(answer: &pb::KeyedAnswer, context: Option<&pb::AnswerContext>) -> Self {
         let Some(error) = &answer.error else { return Self::of(&answer.sources, context) };
-        Self { count: 0, coincidences: 0, reasons: vec![format!("a search was rejected: {}", error.message)] }
+        Self {
+            count: 0,
+            coincidences: 0,
+            reasons: vec![format!("a search was rejected: {}", error.message)],
+            as_of: None,
+        }
     }
 
-    /// The verdict's name for programs. Only `NO_HIT` is a negative result.
+    /// The verdict's name for programs. Only `NO_HIT` is a negative result, and `NO_HIT_AS_OF` one for [`Self::as_of`].
     pub fn verdict(&self) -> &'static str {
         match (self.reasons.is_empty(), self.count, self.coincidences) {
             (false, _, _) => "NOT_FULLY_SEARCHED",
+            (true, 0, 0) if self.as_of.is_some() => "NO_HIT_AS_OF",
             (true, 0, 0) => "NO_HIT",
             (true, 0, _) => "PERSONS_LEFT_OUT",
             (true, _, _) => "CANDIDATES",

@@ -30,6 +30,8 @@ impl Gap {
 
     /// The node answered without a quorum.
     pub const NO_QUORUM: &'static str = "NO_QUORUM";
+    /// The search accepted older data, and got it.
+    pub const OLDER_DATA: &'static str = "OLDER_DATA";
     /// A restore or recovery may have lost writes.
     pub const POSSIBLE_LOSS: &'static str = "POSSIBLE_LOSS";
     /// No bureau has declared the store loaded.

@@ -10,6 +10,7 @@ mod gap;
 mod grade;
 #[cfg(feature = "json")]
 pub mod json;
+mod older;
 pub mod reflect;
 mod run;
 pub mod status;
@@ -21,6 +22,7 @@ pub use constructors::InvalidDate;
 pub use findings::Findings;
 pub use gap::Gap;
 pub use grade::Grade;
+pub use older::OlderData;
 pub use trace::TraceContext;
 pub use verdict::encode;
 

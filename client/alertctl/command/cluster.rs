@@ -43,6 +43,11 @@ enum Verb {
         /// The learner's name or id.
         member: String,
     },
+    /// Make a voter a read replica. It keeps its data, and only `promote` gives it a vote again.
+    Demote {
+        /// The voter's name or id.
+        member: String,
+    },
     /// Remove a node from the cluster.
     Remove {
         /// The node's name or id.
@@ -53,10 +58,11 @@ enum Verb {
         /// The name or id of the target voter; default: the fittest voter.
         to: Option<String>,
     },
-    /// Say whether a quorum of ready voters remains without a node. Exits with 0 only if it does.
+    /// Say whether a quorum of ready voters remains without these nodes and sites. Exits with 0 only if it does.
     MayStop {
-        /// The node's name or id.
-        member: String,
+        /// A node's name or id, or a site. If a name is both, it means both.
+        #[arg(required = true, value_name = "MEMBER")]
+        members: Vec<String>,
     },
     /// Show the nodes of the cluster and their health.
     Status(status::Status),
@@ -87,7 +93,7 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
         Verb::Callers => return super::callers::run(app).await,
         Verb::Expiries => return super::expiries::run(app).await,
         Verb::Revocations => return super::revoke::list(app).await,
-        Verb::MayStop { member } => return may_stop(app, &member).await,
+        Verb::MayStop { members } => return may_stop(app, &members).await,
         Verb::Init => {
             if app.client.defaults().only_node.is_none() {
                 return Err(Failure::usage("specify the node to bootstrap the cluster on: --node host:port"));
@@ -110,6 +116,16 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
             }
             app.confirm(&membership::promotion(&leader, id).map_err(Failure::usage)?)?;
             members(app, &admin.promote(id).await?)?;
+        }
+        Verb::Demote { member } => {
+            let leader = leader_status(app).await?;
+            let id = membership::node_id(&leader, &member).map_err(Failure::usage)?;
+            let effect = membership::demotion(&leader, id).map_err(Failure::usage)?;
+            match membership::is_voter(&leader, id) {
+                true => app.confirm(&effect)?,
+                false => say(format_args!("node {id} has no vote, and only 'cluster promote' gives it one")),
+            }
+            members(app, &admin.demote(id).await?)?;
         }
         Verb::Remove { member } => {
             let leader = leader_status(app).await?;
@@ -155,12 +171,42 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
     Ok(Exit::Ok)
 }
 
-async fn may_stop(app: &App, node: &str) -> Result<Exit, Failure> {
-    let id = match node.parse() {
-        Ok(0) => return Err(Failure::usage("no node has the id 0")),
-        Ok(id) => id,
-        Err(_) => membership::node_id(&app.client.admin().status().await?, node).map_err(Failure::usage)?,
-    };
+async fn may_stop(app: &App, names: &[String]) -> Result<Exit, Failure> {
+    let (mut sites, mut ids) = (Vec::new(), Vec::new());
+    for name in names {
+        match name.parse() {
+            Ok(0) => return Err(Failure::usage("no node has the id 0")),
+            Ok(id) => ids.push(id),
+            Err(_) => {
+                let status = app.client.admin().status().await?;
+                let is_site = status.members.iter().any(|it| it.data_centre == *name && it.name != *name);
+                sites.extend(is_site.then(|| name.clone()));
+                match membership::node_id(&status, name) {
+                    Ok(id) => ids.push(id),
+                    Err(_) if is_site => {}
+                    Err(error) => return Err(Failure::usage(format!("{error}; no site has that name either"))),
+                }
+            }
+        }
+    }
+    if let (&[id], true) = (&ids[..], sites.is_empty()) {
+        return may_one_stop(app, id).await;
+    }
+    let answer = app.client.admin().may_stop_together(&sites, &ids).await.map_err(|error| match error.grpc {
+        Code::Unimplemented => {
+            Failure::failed("asking about a site or several nodes needs release 0.5.0 on every node")
+        }
+        _ => error.into(),
+    })?;
+    let who = names.join(" and ");
+    app.output.message(&answer, |answer| match answer.may_stop {
+        true => format!("{who} may stop"),
+        false => format!("{who} must not stop: {}", answer.reason),
+    })?;
+    Ok(if answer.may_stop { Exit::Ok } else { Exit::Failed })
+}
+
+async fn may_one_stop(app: &App, id: u64) -> Result<Exit, Failure> {
     let answer = app.client.admin().may_stop(id).await.map_err(|error| match error.grpc {
         Code::Unimplemented => Failure::failed("no node of release 0.4.0 or later gave an answer"),
         _ => error.into(),

@@ -76,6 +76,18 @@ pub fn promotion(status: &pb::StatusResponse, node_id: u64) -> Result<String, St
     Ok(text)
 }
 
+/// What taking a member's vote does; an error when the node is no member.
+pub fn demotion(status: &pb::StatusResponse, node_id: u64) -> Result<String, String> {
+    let member = status.members.iter().find(|member| member.node_id == node_id);
+    let member = member.ok_or_else(|| format!("node {node_id} is not a member of this cluster"))?;
+    let standing_without = |id| {
+        let left = Vec::from_iter(voters(status).into_iter().filter(|voter| voter.node_id != id));
+        standing(left.len(), left.iter().filter(|voter| reachable(status, voter)).count())
+    };
+    let (now, after) = (standing_without(0), standing_without(node_id));
+    Ok(format!("This makes {} a read replica.\n  now:   {now}\n  after: {after}", member_name(member)))
+}
+
 /// What the removal of a node does; an error when it is no member.
 pub fn removal(status: &pb::StatusResponse, node_id: u64) -> Result<String, String> {
     let Some(member) = status.members.iter().find(|member| member.node_id == node_id) else {

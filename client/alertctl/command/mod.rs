@@ -34,6 +34,7 @@ pub mod rules;
 pub mod screen;
 pub mod search;
 pub mod sharing;
+pub mod site;
 pub mod sources;
 pub mod statistics;
 pub mod status;

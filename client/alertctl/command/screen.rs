@@ -1,6 +1,6 @@
 //! `alertctl screen`: checks passenger and crew lists.
 
-use std::path::PathBuf;
+use std::{path::PathBuf, time::Duration};
 
 use alert_client::{
     BatchOptions, Grade, json, pb, present,
@@ -42,6 +42,9 @@ pub struct Screen {
     /// Also show likely namesakes: partial matches on a common name, suppressed by default.
     #[arg(long)]
     with_coincidences: bool,
+    /// Accept data up to this age, such as 30m, if no node has fresh data. The site's policy must allow it.
+    #[arg(long, env = "ALERTCTL_ACCEPT_AGE", value_name = "AGE", value_parser = super::site::age_s)]
+    accept_age: Option<u32>,
 }
 
 pub async fn run(app: &App, arguments: Screen) -> Result<Exit, Failure> {
@@ -62,8 +65,9 @@ pub async fn run(app: &App, arguments: Screen) -> Result<Exit, Failure> {
     let search_id = Uuid::now_v7().to_string();
     let context = Some(pb::CallContext { search_id: search_id.clone(), ..Default::default() });
     let namesakes = if arguments.with_coincidences { Namesakes::Show } else { Namesakes::Count };
+    let client = app.client.accepting_age(Duration::from_secs(arguments.accept_age.unwrap_or(0).into()));
     let mut result =
-        app.client.screen_lists(BatchOptions { context, ..Default::default() }, reader.into_lists(), namesakes).await?;
+        client.screen_lists(BatchOptions { context, ..Default::default() }, reader.into_lists(), namesakes).await?;
     if app.output.is_csv() {
         app.output.text(&csv(&result))?;
         say(summary(&result));
@@ -71,7 +75,7 @@ pub async fn run(app: &App, arguments: Screen) -> Result<Exit, Failure> {
         app.output.text(&to_json(&result, &search_id))?;
     } else {
         let found = result.travellers.iter_mut().flat_map(|it| &mut it.candidates);
-        CodeLists::default().instruct(&app.client, found).await;
+        CodeLists::default().instruct(&client, found).await;
         app.output.text(&text(&result))?;
     }
     if result.travellers.iter().any(|found| found.coincidences > 0) {
@@ -89,8 +93,13 @@ pub fn title(list: &Manifest) -> String {
     if list.flight.is_empty() { list.files.join(", ") } else { flight.trim().to_owned() }
 }
 
-fn words(outcome: Outcome) -> String {
-    outcome.name().replace('_', " ")
+/// The verdict's name for programs.
+fn verdict(outcome: Outcome, older_data: Option<&str>) -> &'static str {
+    if outcome == Outcome::NoHit && older_data.is_some() { "NO_HIT_AS_OF" } else { outcome.name() }
+}
+
+fn words(outcome: Outcome, older_data: Option<&str>) -> String {
+    verdict(outcome, older_data).replace("AS_OF", "IN OLDER DATA").replace('_', " ")
 }
 
 /// The verdict on all lists, and each list's problems.
@@ -101,7 +110,7 @@ fn summary(result: &Screening) -> String {
     let mut text = format!(
         "{}{}: {read} {} read; {} with candidates, {} not fully searched, {} with namesakes left out, \
          {} without a hit",
-        words(result.outcome()),
+        words(result.outcome(), result.older_data()),
         if is_hidden { ", AND NOT FULLY SEARCHED" } else { "" },
         if read == 1 { "traveller" } else { "travellers" },
         count(Outcome::Candidates),
@@ -114,7 +123,7 @@ fn summary(result: &Screening) -> String {
     if !second_looks.is_empty() {
         text += &format!("\nSECOND LOOK for no. {}", present::one_line(&second_looks.join(", ")));
     }
-    result.not_asked().iter().for_each(|line| text += &format!("\n{line}"));
+    result.older_data().into_iter().chain(result.not_asked()).for_each(|line| text += &format!("\n{line}"));
     for list in &result.lists {
         for problem in &list.problems {
             text += &format!("\nINCOMPLETE LIST {}", present::one_line(&format!("{}: {problem}", title(list))));
@@ -184,7 +193,15 @@ fn text(result: &Screening) -> String {
     let position = |found| position(&result.lists, found);
     let rows = result.travellers.iter().map(|found| {
         let (name, seat) = (found.traveller.name(), found.traveller.seat.clone());
-        [words(found.outcome()), position(found), name, born(found), documents(found), seat, details(found).join("; ")]
+        [
+            words(found.outcome(), found.older_data()),
+            position(found),
+            name,
+            born(found),
+            documents(found),
+            seat,
+            details(found).join("; "),
+        ]
     });
     let mut text = summary(result);
     if !result.travellers.is_empty() {
@@ -222,7 +239,7 @@ fn to_json(result: &Screening, search_id: &str) -> String {
         let documents = traveller.documents.iter();
         let documents = documents.map(|it| json!({ "type": it.kind, "number": it.number, "country": it.country }));
         json!({
-            "verdict": found.outcome().name(), "complete": found.reasons.is_empty(), "reasons": found.reasons,
+            "verdict": verdict(found.outcome(), found.older_data()), "complete": found.reasons.is_empty(), "reasons": found.reasons,
             "list": found.list, "number": found.number, "line": Some(traveller.line).filter(|line| *line > 0),
             "role": role(found), "surname": traveller.surname, "given": traveller.given, "birthDate": born,
             "otherBirthYear": traveller.other_birth_year, "gender": traveller.gender,
@@ -233,7 +250,7 @@ fn to_json(result: &Screening, search_id: &str) -> String {
         })
     };
     let head = json!({
-        "searchId": search_id, "verdict": result.outcome().name(), "complete": result.is_complete(),
+        "searchId": search_id, "verdict": verdict(result.outcome(), result.older_data()), "complete": result.is_complete(),
         "lists": Vec::from_iter(result.lists.iter().map(list)), "notAsked": result.not_asked(),
     });
     // One JSON tree of all travellers would take much more memory than its text.
@@ -259,7 +276,7 @@ fn csv(result: &Screening) -> String {
     let row = |cells: [String; 19]| cells.map(|text| cell(&text)).join(",");
     let traveller = |found: &Screened| {
         row([
-            found.outcome().name().to_owned(),
+            verdict(found.outcome(), found.older_data()).to_owned(),
             title(&result.lists[found.list]),
             found.number.to_string(),
             role(found).to_owned(),
@@ -272,7 +289,7 @@ fn csv(result: &Screening) -> String {
             joined(found, |it| value(&it.category)),
             joined(found, |it| value(&it.action)),
             joined(found, |it| it.score.to_string()),
-            found.reasons.join("; "),
+            Vec::from_iter(found.reasons.iter().map(String::as_str).chain(found.older_data())).join("; "),
             joined(found, matched_name),
             joined(found, |it| screening::matched_on(it).to_owned()),
             found.coincidences.to_string(),

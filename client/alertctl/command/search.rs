@@ -1,5 +1,7 @@
 //! `alertctl search`.
 
+use std::time::Duration;
+
 use alert_client::{json, pb, present};
 use clap::{Args, Subcommand};
 use uuid::Uuid;
@@ -23,6 +25,9 @@ pub struct Search {
     /// Sources to search: uk-alert-store or a live source; default: all that you may search.
     #[arg(long = "source", global = true)]
     sources: Vec<String>,
+    /// Accept data up to this age, such as 30m, if no node has fresh data. The site's policy must allow it.
+    #[arg(long, global = true, env = "ALERTCTL_ACCEPT_AGE", value_name = "AGE", value_parser = super::site::age_s)]
+    accept_age: Option<u32>,
     /// The same as -o json.
     #[arg(long, global = true)]
     json: bool,
@@ -139,7 +144,8 @@ pub async fn run(app: &App, search: Search) -> Result<Exit, Failure> {
         sources: search.sources,
         ..Default::default()
     };
-    let mut answer = app.client.search(request).await?;
+    let client = app.client.accepting_age(Duration::from_secs(search.accept_age.unwrap_or(0).into()));
+    let mut answer = client.search(request).await?;
     let verdict = present::Verdict::from(&answer);
     let mut value = json::to_value(&answer);
     value["searchId"] = search_id.as_str().into();
@@ -147,7 +153,7 @@ pub async fn run(app: &App, search: Search) -> Result<Exit, Failure> {
     value["verdictText"] = verdict.to_string().into();
     let output = if search.json { Output::new(Format::Json) } else { app.output };
     if !output.is_json() {
-        CodeLists::default().instruct(&app.client, answer.sources.iter_mut().flat_map(|it| &mut it.candidates)).await;
+        CodeLists::default().instruct(&client, answer.sources.iter_mut().flat_map(|it| &mut it.candidates)).await;
     }
     output.value(&value, || {
         let notes = echoes.iter().map(|echo| format!("Searched with: {echo}\n"));

@@ -9,9 +9,9 @@ mod request_ids;
 mod run;
 mod unary;
 
-use std::{future::Future, sync::Arc};
+use std::{future::Future, sync::Arc, time::Duration};
 
-use alert_proto::{TraceContext, Unary, v1 as pb};
+use alert_proto::{OlderData, TraceContext, Unary, v1 as pb};
 use bytes::Bytes;
 use tonic::{Request, Response, Status, metadata::AsciiMetadataValue, transport::Channel};
 
@@ -34,6 +34,7 @@ pub(crate) struct Headers {
     pub officer_token: Option<OfficerToken>,
     pub trace: Option<TraceContext>,
     pub run: Option<uuid::Uuid>,
+    pub accepts_age: Option<Duration>,
 }
 
 impl Headers {
@@ -55,6 +56,9 @@ impl Headers {
         }
         if let Some(run) = self.run {
             request.metadata_mut().insert(pb::RunMetadata::HEADER, run.to_string().parse().expect("a UUID is ASCII"));
+        }
+        if let Some(age) = self.accepts_age {
+            request.metadata_mut().insert(OlderData::HEADER, age.as_secs().into());
         }
         request
     }

@@ -50,6 +50,8 @@ pub(crate) struct Manner<'a> {
     pub only_node: Option<&'a str>,
     /// No other node is asked whether it knows better than a doubtful answer.
     pub takes_first_answer: bool,
+    /// After this long, an older answer will do.
+    pub older_after: Option<Duration>,
     pub limit: Duration,
     pub may_hedge: bool,
     pub needs_metadata: bool,
@@ -82,6 +84,7 @@ pub(crate) async fn find_cluster(
     let manner = Manner {
         only_node,
         takes_first_answer: true,
+        older_after: None,
         limit,
         may_hedge: false,
         headers: Headers::default(),
@@ -105,6 +108,8 @@ struct Attempts<'a> {
     pauses: u32,
     /// Nodes asked since the last pause.
     tried: Vec<Arc<Node>>,
+    /// The nodes of the running attempts, if an older answer will do.
+    awaited: Vec<Arc<Node>>,
     /// The node asked last.
     asked: Option<Arc<Node>>,
     /// Some attempt may have taken effect.
@@ -142,6 +147,7 @@ impl<'a> Attempts<'a> {
             hints_followed: 0,
             pauses: 0,
             tried: Vec::new(),
+            awaited: Vec::new(),
             asked: None,
             maybe_applied: false,
             last: None,
@@ -182,6 +188,8 @@ impl<'a> Attempts<'a> {
         let mut running: Running<'a> = FuturesUnordered::new();
         let mut next = Some(Launch { at: Instant::now(), cause: Cause::First, costs_budget: false });
         let mut hedge_at = None;
+        let called_at = self.deadline - self.manner.limit;
+        let mut older_at = self.manner.older_after.filter(|_| self.manner.only_node.is_none()).map(|it| called_at + it);
         let mut late = FuturesUnordered::new();
         loop {
             // At once means now: a timer that is due already still rings at the next full millisecond.
@@ -222,6 +230,16 @@ impl<'a> Attempts<'a> {
                     }
                 }
                 () = sleep_until(next.map_or(self.deadline, |launch| launch.at)), if next.is_some() => {}
+                () = sleep_until(older_at.unwrap_or(self.deadline)), if older_at.is_some() => {
+                    if let Some(answer) = doubtful.take() {
+                        return Ok(answer);
+                    }
+                    // It looks again, because the only node within reach may be restarting.
+                    (older_at, self.manner.takes_first_answer) = (Some(Instant::now() + limits::OLDER_POLL), true);
+                    if let Some(node) = self.routing.pick_stale(&self.awaited) {
+                        running.push(self.start(node, request.clone(), Cause::Retry, Instant::now()));
+                    }
+                }
                 () = sleep_until(hedge_at.unwrap_or(self.deadline)), if hedge_at.is_some() => {
                     hedge_at = None;
                     if running.len() == 1
@@ -245,6 +263,7 @@ impl<'a> Attempts<'a> {
         doubtful: &mut Option<AnyAnswer>,
     ) -> ControlFlow<Result<AnyAnswer, Error>, Option<Launch>> {
         let Done { node, cause, result, is_doubtful, .. } = done;
+        self.awaited.retain(|it| !Arc::ptr_eq(it, &node));
         let now = Instant::now();
         let is_enough = !is_doubtful || self.manner.takes_first_answer;
         let error = match result {
@@ -329,6 +348,9 @@ impl<'a> Attempts<'a> {
         let shape = request.shape();
         self.count += 1;
         self.tried.push(node.clone());
+        if self.manner.older_after.is_some() {
+            self.awaited.push(node.clone());
+        }
         self.asked = Some(node.clone());
         let limit = self.manner.limit;
         let first = match shape.kind {

@@ -12,7 +12,7 @@ mod sheet;
 mod verdict;
 mod words;
 
-use alert_proto::{Findings, v1 as pb};
+use alert_proto::{Findings, OlderData, v1 as pb};
 
 pub use self::{
     candidate::{candidate, candidate_sheet},
@@ -88,6 +88,14 @@ pub fn not_asked(warnings: &[pb::Fault]) -> impl Iterator<Item = String> {
         .map(|it| format!("{NOT_ASKED}{}", one_line(&it.message)))
 }
 
+/// The start of [`older_data`].
+pub(crate) const OLDER_DATA: &str = "OLDER DATA: ";
+
+/// Says that a search used older data. The lines sort by time.
+pub(crate) fn older_data(as_of: &prost_types::Timestamp) -> String {
+    format!("{OLDER_DATA}changes after {} are missing; the store will check again", time(as_of))
+}
+
 /// One line for each warning of a search, except those of [`not_asked`].
 pub fn query_notes(warnings: &[pb::Fault]) -> impl Iterator<Item = String> {
     warnings.iter().filter(|it| it.code != Findings::NOT_ASKED).map(fault)
@@ -103,7 +111,9 @@ pub fn strong_first(sources: &[pb::SourceAnswer]) -> Vec<(&pb::SourceAnswer, &pb
 
 fn answers(sources: &[pb::SourceAnswer], warnings: &[pb::Fault], context: Option<&pb::AnswerContext>) -> String {
     let mut text = format!("{}\n", verdict::of_response(sources, context));
-    if context.is_some_and(|context| context.without_quorum) {
+    if let Some(as_of) = OlderData::as_of(sources, context) {
+        text = text.replacen("NO HIT:", "NO HIT IN OLDER DATA:", 1) + &older_data(&as_of) + "\n";
+    } else if context.is_some_and(|context| context.without_quorum) {
         text.push_str(&format!("{CAUTION}\n"));
     }
     not_asked(warnings).for_each(|line| text.push_str(&format!("{line}\n")));
@@ -144,6 +154,7 @@ pub fn provenance(context: &pb::AnswerContext) -> String {
     }
     match context.staleness_bound.and_then(|bound| std::time::Duration::try_from(bound).ok()) {
         Some(bound) if bound.is_zero() => parts.push("up to date".to_owned()),
+        Some(bound) if bound.as_secs() > 1 => parts.push(format!("at most {} s old", bound.as_secs() + 1)),
         Some(bound) => parts.push(format!("at most {} ms old", bound.as_millis().max(1))),
         None => {}
     }

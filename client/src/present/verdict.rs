@@ -12,7 +12,7 @@ pub enum Verdict {
     /// Every source was searched completely, and there are no candidates. Persons may have been left out, so matching on
     /// this variant is deprecated: use [`Verdict::is_clear`] or [`typed::Verdict`](crate::typed::Verdict).
     NoHit {
-        /// The sources searched.
+        /// The sources searched. With older data, the first one ends with "as of" and its time.
         sources: Vec<String>,
         /// See [`Verdict::coincidences`].
         coincidences: u64,
@@ -21,7 +21,7 @@ pub enum Verdict {
     Candidates {
         /// The number of candidates.
         count: usize,
-        /// The sources searched.
+        /// The sources searched. With older data, the first one ends with "as of" and its time.
         sources: Vec<String>,
         /// See [`Verdict::coincidences`].
         coincidences: u64,
@@ -99,8 +99,12 @@ pub(super) fn of_response(sources: &[pb::SourceAnswer], context: Option<&pb::Ans
 }
 
 fn with_sources(findings: Findings, sources: &[pb::SourceAnswer]) -> Verdict {
-    let Findings { count, coincidences, reasons, .. } = findings;
-    let names = || sources.iter().map(|source| source.source.clone()).collect();
+    let Findings { count, coincidences, reasons, as_of, .. } = findings;
+    let name = |(place, source): (usize, &pb::SourceAnswer)| match as_of.filter(|_| place == 0) {
+        Some(as_of) => format!("{} as of {}", source.source, super::time(&as_of)),
+        None => source.source.clone(),
+    };
+    let names = || sources.iter().enumerate().map(name).collect();
     match (reasons.is_empty(), count) {
         (false, _) => Verdict::NotFullySearched { count, reasons, coincidences },
         (true, 0) => Verdict::NoHit { sources: names(), coincidences },

@@ -85,6 +85,13 @@ impl Routing {
         self.pick_in_favour(&self.candidates(now), tried, now)
     }
 
+    /// The nearest node that responds, but has no fresh data.
+    pub fn pick_stale(&self, except: &[Arc<Node>]) -> Option<Arc<Node>> {
+        let mut candidates = self.candidates(Instant::now());
+        candidates.retain(|it| it.node.trouble() == Some(Trouble::NotServing) && !is_among(except, &it.node));
+        candidates.into_iter().min_by_key(|it| it.cost).map(|it| it.node)
+    }
+
     /// True if the nodes that are not among `tried` are all unreachable, while one of `tried` is not.
     pub fn has_only_unreachable_left(&self, tried: &[Arc<Node>]) -> bool {
         let candidates = self.candidates(Instant::now());

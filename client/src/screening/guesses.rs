@@ -130,6 +130,9 @@ impl Guesses {
             if is_dated && response.warnings.iter().any(|it| it.code == alert_proto::Findings::SECOND_LOOK) {
                 owners.iter().flatten().for_each(|at| travellers[self.first + at].add_guess(&text, None));
             }
+            let older = alert_proto::OlderData::as_of(&response.sources, response.answer.as_ref());
+            let older = older.map(|it| present::older_data(&it)).filter(|it| !manifest.warnings.contains(it));
+            manifest.warnings.extend(older);
             let matches = sift(&text, is_dated && namesakes == Namesakes::Show, &mut response);
             failure = failure.or(alert_proto::Findings::of(&response.sources, response.answer.as_ref()).reasons.pop());
             for (owner, new) in owners.into_iter().flat_map(|owner| matches.iter().map(move |it| (owner, it))) {

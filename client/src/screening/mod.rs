@@ -24,7 +24,7 @@ pub use alert_formats::{
     Encoding, Layout,
     manifest::{Columns, Document, Extras, List, Manifest, Reader, Role, Traveller},
 };
-use alert_proto::Findings;
+use alert_proto::{Findings, OlderData};
 use futures::{StreamExt, stream};
 use prost::Message;
 
@@ -133,6 +133,12 @@ impl Screened {
         self.warnings.iter().map(String::as_str).filter(|it| it.starts_with(present::NOT_ASKED))
     }
 
+    /// The one of [`Screened::warnings`] that gives the time of the data, if that was not fresh. See
+    /// [`AlertClient::accepting_age`].
+    pub fn older_data(&self) -> Option<&str> {
+        oldest(&self.warnings)
+    }
+
     /// True if persons were left out, unless the store found them all to be probable chance namesakes.
     pub fn needs_second_look(&self) -> bool {
         self.coincidences > 0 && !self.warnings.iter().any(|it| is_chance(it))
@@ -147,6 +153,8 @@ impl Screened {
     }
 
     fn add(&mut self, found: BatchAnswer) {
+        let older =
+            OlderData::as_of(&found.answer.sources, found.context.as_deref()).map(|it| present::older_data(&it));
         let (verdict, answer) = (present::Verdict::from(&found), found.answer);
         let is_weighed = answer.warnings.iter().any(|it| it.code == Findings::CHANCE_NAMESAKES);
         let needs_second_look = self.needs_second_look() || verdict.coincidences() > 0 && !is_weighed;
@@ -157,7 +165,7 @@ impl Screened {
         };
         reasons.retain(|reason| !self.reasons.contains(reason));
         self.reasons.extend(reasons);
-        for warning in present::query_notes(&answer.warnings).chain(present::not_asked(&answer.warnings)) {
+        for warning in present::query_notes(&answer.warnings).chain(present::not_asked(&answer.warnings)).chain(older) {
             if !self.warnings.contains(&warning) {
                 self.warnings.push(warning);
             }
@@ -176,6 +184,10 @@ impl Screened {
         self.candidates.sort_by_key(pb::Candidate::rank);
         self.candidates.shrink_to_fit();
     }
+}
+
+fn oldest(warnings: &[String]) -> Option<&str> {
+    warnings.iter().map(String::as_str).filter(|it| it.starts_with(present::OLDER_DATA)).min()
 }
 
 fn is_chance(warning: &str) -> bool {
@@ -202,6 +214,16 @@ impl Screening {
     /// The sources and sub-queries that were not asked, for any traveller.
     pub fn not_asked(&self) -> BTreeSet<&str> {
         self.travellers.iter().flat_map(Screened::not_asked).collect()
+    }
+
+    /// The earliest [`Screened::older_data`] of any search.
+    pub fn older_data(&self) -> Option<&str> {
+        self.travellers
+            .iter()
+            .map(|it| &it.warnings)
+            .chain(self.lists.iter().map(|it| &it.warnings))
+            .filter_map(|it| oldest(it))
+            .min()
     }
 
     /// The most urgent verdict. It is never [`Outcome::NoHit`] unless the screening is complete.

@@ -9,6 +9,7 @@ mod hits;
 mod maintenance;
 mod policy;
 mod search;
+mod sites;
 mod sources;
 mod trust;
 

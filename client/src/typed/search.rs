@@ -21,6 +21,9 @@ pub enum Verdict {
     PersonsLeftOut,
     /// A source or a part of the query was not searched. There may be candidates too.
     NotFullySearched,
+    /// As [`Clear`](Self::Clear), but in the data of [`SearchResult::as_of`]. Only a handle from
+    /// [`AlertClient::accepting_age`] gets it, and its caller may treat it as clear.
+    ClearAsOf,
 }
 
 /// The result of one query. `Display` formats it for an officer.
@@ -110,10 +113,16 @@ impl SearchResult {
     pub fn verdict(&self) -> Verdict {
         match self.findings.verdict() {
             "NO_HIT" => Verdict::Clear,
+            "NO_HIT_AS_OF" => Verdict::ClearAsOf,
             "CANDIDATES" => Verdict::Candidates,
             "PERSONS_LEFT_OUT" => Verdict::PersonsLeftOut,
             _ => Verdict::NotFullySearched,
         }
+    }
+
+    /// The time of the data, if it was not fresh. Later changes are missing, whatever the verdict.
+    pub fn as_of(&self) -> Option<SystemTime> {
+        self.findings.as_of?.try_into().ok()
     }
 
     /// Why the search was incomplete; empty if it was complete.

@@ -639,3 +639,33 @@ async fn reads_that_must_stay_at_home_fail_instead_of_leaving() {
     assert_eq!(Vec::from_iter(calls_by_node(&cluster).into_keys()), [2]);
     assert!(at("dover").get(get).await.unwrap_err().message.contains("'dover', which has no node"));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_search_that_accepts_older_data_waits_for_no_silent_node_also_while_its_own_restarts() {
+    let cluster = FakeCluster::in_memory(3);
+    let (client, _) = practised(&cluster, Duration::from_millis(5)).await;
+    let client = client.accepting_age(Duration::from_secs(1800));
+    let client = client.with_defaults(|defaults| defaults.deadline = Some(Duration::from_secs(5)));
+    let search = || client.search(pb::SearchRequest::default());
+    cluster.behave(3, |node| node.is_cut_off = true);
+    for _ in 0..50 {
+        assert!(!search().await.unwrap().answer.unwrap().without_quorum, "fresh data is preferred");
+    }
+    [1, 2].into_iter().for_each(|id| cluster.behave(id, |node| node.hangs = true));
+    for _ in 0..50 {
+        let called = Instant::now();
+        assert!(search().await.unwrap().answer.unwrap().without_quorum);
+        assert!(called.elapsed() < Duration::from_millis(1100), "{:?}", called.elapsed());
+    }
+    cluster.behave(3, |node| node.is_down = true);
+    let restart = async {
+        sleep(Duration::from_millis(2500)).await;
+        cluster.behave(3, |node| node.is_down = false);
+    };
+    let searches = (0..20).map(|place| async move {
+        sleep(Duration::from_millis(100) * place).await;
+        search().await
+    });
+    let (results, ()) = tokio::join!(futures::future::join_all(searches), restart);
+    results.into_iter().for_each(|result| assert!(result.unwrap().answer.unwrap().without_quorum));
+}

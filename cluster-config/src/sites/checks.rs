@@ -49,6 +49,12 @@ impl Plan {
                 is_partner == (caller.country != self.sites.country),
                 "needs the role partner and another country, or neither",
             )?;
+            if let (Some(site), Target::Package(_)) = (&caller.site, &self.target) {
+                require(
+                    self.nodes.iter().any(|it| it.site == *site),
+                    &format!("has the site '{site}', which has no node"),
+                )?;
+            }
             require(!is_partner || has_own_ca, "is a partner, and needs its own ca")?;
             require(caller.role != roles::OPERATOR || !has_own_ca, "is an operator, and must use the cluster's ca")?;
             require(has_own_ca || caller.crl.is_none(), "uses the cluster's ca; set crl beside that")?;

@@ -47,6 +47,8 @@ pub struct Caller {
     pub authority: String,
     #[serde(default)]
     pub country: String,
+    /// Its reads prefer the nodes there.
+    pub site: Option<String>,
     pub ca: Option<PathBuf>,
     pub crl: Option<PathBuf>,
     pub deny_serials: Option<Vec<String>>,

@@ -36,10 +36,9 @@ pub fn options(plan: &Plan) -> Vec<String> {
     plan.options("tls").into_iter().chain([("rejoin", None)]).map(line).collect()
 }
 
-/// It leaves out a read replica at a site without voters, which may be behind a thin link.
+/// It leaves out the nodes at ports.
 fn balancer_config(plan: &Plan, package: &Package, host: &str) -> String {
     let ports = |host: &str| haproxy::Ports { grpc: plan.address(host, 0), http: Some(plan.address(host, 5)) };
-    let is_central = |node: &&Node| plan.nodes.iter().any(|it| !it.read_replica && it.site == node.site);
     let server = |it: &Node| haproxy::Server {
         name: it.name.clone(),
         ports: ports(&it.host),
@@ -47,7 +46,7 @@ fn balancer_config(plan: &Plan, package: &Package, host: &str) -> String {
     };
     // Only on loopback is the balancer's own address certain to be one of its machine.
     let interface = if host.parse().is_ok_and(|it: IpAddr| it.is_loopback()) { host } else { "*" };
-    haproxy::config(&ports(interface), &Vec::from_iter(plan.nodes.iter().filter(is_central).map(server)))
+    haproxy::config(&ports(interface), &Vec::from_iter(plan.nodes.iter().filter(|it| !plan.is_at_port(it)).map(server)))
 }
 
 pub fn write(plan: &Plan, package: &Package, out: &Path, staging: &Path) -> Result<String> {

@@ -358,13 +358,20 @@ impl Plan {
     pub fn client_config(&self, caller: &Caller) -> ClientConfig {
         // The other roles ask each node for its status or its audit log.
         let is_balanced = [roles::BUREAU, roles::SEARCH, roles::SEARCH_OPEN, roles::PARTNER].contains(&&*caller.role);
-        let hosts = self
-            .sites
-            .load_balancer
-            .as_ref()
-            .filter(|_| is_balanced)
-            .map_or(self.nodes.iter().map(|it| &it.host).collect(), |it| vec![it]);
+        let at_home = self.nodes.iter().filter(|it| Some(&it.site) == caller.site.as_ref());
+        // A caller at a port must reach its own node while the port is cut off, so that one comes first.
+        let mut hosts = Vec::from_iter(at_home.filter(|it| self.is_at_port(it)).map(|it| &it.host));
+        let others = self.nodes.iter().map(|it| &it.host).filter(|it| !hosts.contains(it)).collect();
+        hosts.extend(self.sites.load_balancer.as_ref().filter(|_| is_balanced).map_or(others, |it| vec![it]));
         let seeds = hosts.into_iter().map(|host| self.address(host, 0)).collect();
-        ClientConfig::of_caller(&self.sites.cluster_id, seeds, &caller.name, &caller.role, &caller.country)
+        let mut config =
+            ClientConfig::of_caller(&self.sites.cluster_id, seeds, &caller.name, &caller.role, &caller.country);
+        config.cluster.data_centre.clone_from(&caller.site);
+        config
+    }
+
+    /// A port is a site without voters. It may be behind a thin link.
+    pub fn is_at_port(&self, node: &Node) -> bool {
+        self.nodes.iter().all(|it| it.read_replica || it.site != node.site)
     }
 }

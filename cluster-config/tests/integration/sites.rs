@@ -8,7 +8,7 @@ use std::{
 };
 
 use alert_cluster_config::{
-    Config, NodeConfig,
+    ClientConfig, Config, NodeConfig,
     dev_ca::{DevCa, Holder},
     dev_cluster::DevCluster,
     identity::{Issued, peer_identity},
@@ -69,6 +69,7 @@ impl Workspace {
     /// Uses the sample with all its nodes and callers, and with one replacement.
     fn generate(&self, from: &str, to: &str) -> Result<String, String> {
         let text = sites::SAMPLE.replace("_recipients = []", "_recipients = ['age1b']").replace("# {", "{");
+        let text = String::from_iter(text.split_inclusive('\n').filter(|line| !line.contains("dover")));
         let text = text.replace("recipients = []", "recipients = ['age1a']");
         fs::write(self.path("sites.toml"), text.replacen(from, to, 1)).unwrap();
         sites::generate(&self.path("sites.toml"), &self.path("out")).map_err(|error| error.to_string())
@@ -483,10 +484,18 @@ fn the_load_balancers_file_has_every_node_but_a_replica_at_a_site_of_its_own() {
         assert!(file.contains(&line), "{line}\n{file}");
     }
     let moved = workspace.read("sites.toml").replace(r#"id = 4, site = "lon""#, r#"id = 4, site = "dover""#);
-    fs::write(workspace.path("sites.toml"), moved).unwrap();
-    sites::generate(&workspace.path("sites.toml"), &workspace.path("out")).unwrap();
+    let generate = |site: &str| {
+        let text = moved.replace(r#"role = "bureau","#, &format!("role = 'bureau', site = '{site}',"));
+        fs::write(workspace.path("sites.toml"), text).unwrap();
+        sites::generate(&workspace.path("sites.toml"), &workspace.path("out"))
+    };
+    assert!(generate("calais").unwrap_err().to_string().contains("has the site 'calais', which has no node"));
+    generate("dover").unwrap();
     let file = workspace.read("out/haproxy.cfg");
     assert!(file.contains("bind *:7105") && !file.contains("node4"), "{file}");
+    let cluster = ClientConfig::load(&workspace.path("out/callers/bureau/client.toml")).unwrap().cluster;
+    assert_eq!((cluster.data_centre.as_deref(), cluster.seeds.len()), (Some("dover"), 2));
+    assert_eq!(cluster.seeds[0], "alerts4.example:7100");
 }
 
 #[test]

@@ -14,10 +14,11 @@ use alert_core::pb::{
     quota_service_server::QuotaService, recovery_service_server::RecoveryService,
     restriction_service_server::RestrictionService, revert_service_server::RevertService,
     rule_service_server::RuleService, search_service_server::SearchService, sharing_service_server::SharingService,
-    shutdown_service_server::ShutdownService, source_gap_service_server::SourceGapService,
-    source_service_server::SourceService, statistics_service_server::StatisticsService,
-    subject_access_service_server::SubjectAccessService, topology_service_server::TopologyService,
-    trust_service_server::TrustService, upgrade_service_server::UpgradeService,
+    shutdown_service_server::ShutdownService, site_service_server::SiteService,
+    source_gap_service_server::SourceGapService, source_service_server::SourceService,
+    statistics_service_server::StatisticsService, subject_access_service_server::SubjectAccessService,
+    topology_service_server::TopologyService, trust_service_server::TrustService,
+    upgrade_service_server::UpgradeService,
 };
 use alert_runtime::backend::BoxFuture;
 use bytes::Bytes;
@@ -87,6 +88,7 @@ const UNARY: &[Row] = handlers! { single:
     SearchService { search }
     SharingService { list_recipients list_comparisons }
     ShutdownService { may_stop }
+    SiteService { list put_max_age drain may_stop_together demote }
     SourceGapService { put }
     SourceService { put list }
     StatisticsService { report }

@@ -3,7 +3,7 @@
 use std::io;
 
 use alert_core::pb::multiplex_service_server::MultiplexServiceServer;
-use alert_runtime::{backend::BoxFuture, limits::CALL_FRAME_BYTES_MAX, seam::Listener};
+use alert_runtime::{backend::BoxFuture, health::Readiness, limits::CALL_FRAME_BYTES_MAX, seam::Listener};
 use tokio::sync::watch;
 use tonic::service::Routes;
 use tonic_health::{ServingStatus, server::HealthReporter};
@@ -49,6 +49,9 @@ async fn run(
     let (reporter, health) = tonic_health::server::health_reporter();
     let ready_now = *ready.borrow();
     report_health(&reporter, ready_now).await;
+    let readiness = api.health().readiness();
+    let readiness_now = *readiness.borrow();
+    report_readiness(&reporter, readiness_now).await;
 
     let multiplex = MultiplexServiceServer::new(api.clone()).max_decoding_message_size(CALL_FRAME_BYTES_MAX);
     let others = Routes::new(multiplex)
@@ -62,7 +65,9 @@ async fn run(
             biased;
             _ = api.stopping().run_until_cancelled(shutdown) => api.stop(),
             () = follow_health(reporter.clone(), ready) => {}
+            () = follow_readiness(&reporter, readiness) => {}
         }
+        report_readiness(&reporter, Readiness::Unable).await;
         report_health(&reporter, false).await;
         Ok(())
     };
@@ -78,6 +83,22 @@ async fn follow_health(reporter: HealthReporter, mut ready: watch::Receiver<bool
             report_health(&reporter, false).await;
             return std::future::pending().await;
         }
+    }
+}
+
+async fn follow_readiness(reporter: &HealthReporter, mut readiness: watch::Receiver<Readiness>) {
+    loop {
+        let now = *readiness.borrow_and_update();
+        report_readiness(reporter, now).await;
+        readiness.changed().await.expect("the services hold the sender");
+    }
+}
+
+/// The health names `fresh` and `stale` are `/readyz?accept=`.
+async fn report_readiness(reporter: &HealthReporter, readiness: Readiness) {
+    for least in [Readiness::Fresh, Readiness::Stale] {
+        let status = if readiness >= least { ServingStatus::Serving } else { ServingStatus::NotServing };
+        reporter.set_service_status(least.name(), status).await;
     }
 }
 

@@ -120,6 +120,12 @@ impl NamedMutant {
     pub const WITNESS_IGNORED: Self = Self("witness-ignored");
     /// A followed source keeps the alerts that its owner has removed.
     pub const REMOVAL_NOT_FOLLOWED: Self = Self("removal-not-followed");
+    /// A leader that commits nothing keeps sending heartbeats.
+    pub const STALLED_LEADER_STAYS: Self = Self("stalled-leader-stays");
+    /// A leader that has stepped down takes part in the next election.
+    pub const RESIGNED_LEADER_CAMPAIGNS: Self = Self("resigned-leader-campaigns");
+    /// The ranking of leaders ignores broken links.
+    pub const REACH_IGNORED: Self = Self("reach-ignored");
 
     const ALL: &[Self] = &[
         Self::AUDIT_NOT_REPLICATED,
@@ -130,6 +136,9 @@ impl NamedMutant {
         Self::SHIPPING_IGNORES_FAILURE,
         Self::WITNESS_IGNORED,
         Self::REMOVAL_NOT_FOLLOWED,
+        Self::STALLED_LEADER_STAYS,
+        Self::RESIGNED_LEADER_CAMPAIGNS,
+        Self::REACH_IGNORED,
     ];
 
     /// True on a thread where it was planted.

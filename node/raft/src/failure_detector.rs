@@ -13,9 +13,9 @@ use std::sync::Arc;
 use alert_storage::{records::VoteRecord, types::NodeId};
 use openraft::{async_runtime::WatchReceiver, raft::TransferLeaderRequest};
 use parking_lot::Mutex;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
-use super::{Consensus, leadership::ClusterView, options::Timings, transport::peers::Peers};
+use super::{Consensus, delivery::Delivery, leadership::ClusterView, options::Timings, transport::peers::Peers};
 
 /// Silence is counted in ticks, not read from a clock. So a stall of this process counts as one tick.
 const TICKS_PER_HEARTBEAT: u32 = 5;
@@ -74,11 +74,18 @@ impl FailureDetector {
     }
 
     /// Watches the leader until consensus stops.
-    pub async fn run(self, cluster: Arc<ClusterView>, raft: Consensus, peers: Peers, timings: Timings) {
+    pub(crate) async fn run(
+        self,
+        cluster: Arc<ClusterView>,
+        raft: Consensus,
+        peers: Peers,
+        delivery: Delivery,
+        timings: Timings,
+    ) {
         let tick = timings.heartbeat / TICKS_PER_HEARTBEAT;
-        let timeout_ticks = timings.leader_timeout.div_duration_f64(tick).ceil() as u32;
         let metrics = raft.server_metrics();
         let (mut turn_ticks, mut timer_runs) = (TURN_TICKS, true);
+        let mut led_at = Instant::now();
         loop {
             sleep(tick).await;
             let (vote, membership, leads) = {
@@ -86,14 +93,21 @@ impl FailureDetector {
                 (now.vote, now.membership_config.clone(), now.state.is_leader())
             };
             let leader = vote.leader_id.voted_for;
+            let timeout_ticks = peers.timings(leader).leader_timeout.div_duration_f64(tick).ceil() as u32;
             let is_connected = peers.reachable(leader);
             let limit_ticks = if is_connected { timeout_ticks } else { CLOSED_TICKS.min(timeout_ticks) };
             let candidates: Vec<NodeId> = membership.voter_ids().filter(|id| *id != leader).collect();
             let campaign_ticks = turn_ticks * ROUNDS_MAX * candidates.len() as u32;
-            let suspected_ticks = self.tick((&vote).into(), limit_ticks).filter(|ticks| *ticks < campaign_ticks);
+            let suspected_ticks = self.tick((&vote).into(), limit_ticks);
+            if suspected_ticks.is_none() && cluster.leader_id().is_some() {
+                led_at = Instant::now();
+            }
+            // The others may be unable to elect a leader without this node's log.
+            let stays_out = delivery.has_resigned() && led_at.elapsed() < timings.no_progress;
+            let suspected_ticks = suspected_ticks.filter(|ticks| *ticks < campaign_ticks);
             // Without the lease, openraft's timer could fire at once and out of turn, and split the vote. It
             // would also make a leader campaign against its successor, if a transfer takes long on a slow link.
-            let timer_should_run = suspected_ticks.is_none() && !(leads && cluster.holds_proposals());
+            let timer_should_run = suspected_ticks.is_none() && !stays_out && !(leads && cluster.holds_proposals());
             // Each call wakes openraft's core.
             if std::mem::replace(&mut timer_runs, timer_should_run) != timer_should_run {
                 raft.runtime_config().elect(timer_should_run);
@@ -105,7 +119,7 @@ impl FailureDetector {
                 tracing::warn!(leader, is_connected, "the leader is silent");
                 // A transfer to any other node ends the lease here, and has no other effect.
                 raft.handle_transfer_leader(TransferLeaderRequest::new(vote, leader, None)).await.map(drop)
-            } else if whose_turn(&candidates, suspected_ticks, turn_ticks) == Some(cluster.own_id()) {
+            } else if !stays_out && whose_turn(&candidates, suspected_ticks, turn_ticks) == Some(cluster.own_id()) {
                 // The metrics lag while a vote is being synced. A campaign after that vote would depose its winner.
                 match raft.with_raft_state(move |state| *state.vote_ref() == vote).await {
                     Ok(true) => raft.trigger().elect(true).await,

@@ -4,10 +4,12 @@
 //! * [`options`], [`limits`]: settings
 //! * [`transport`], [`network`]: calls to other nodes; [`server`], [`service`], `link_service`: calls from other nodes
 //! * [`propose`]: writes; [`read`]: reads; [`state_machine`], [`snapshot`]: the applied state
-//! * [`leadership`]: the current leader; [`failure_detector`]: its liveness; [`transfer`]: its change
+//! * [`leadership`]: the current leader; [`failure_detector`]: its liveness; `delivery`: its service;
+//!   [`transfer`]: its change
 //! * [`membership`]: changes of the members; [`divergence`]: the log divergence check
 //! * [`disk_space`]: whether a quorum has room; [`time_guard`]: the time that entries carry
 
+mod delivery;
 pub mod disk_space;
 pub mod divergence;
 pub mod failure_detector;

@@ -8,13 +8,13 @@ use futures::{
     StreamExt,
     stream::{self, BoxStream},
 };
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 use tonic::{Request, Response, Status};
 
 use super::{
     service::{RaftRpc, connection},
     transport::{
-        link::{OFFER_HEADER, STOP_HEADER},
+        link::{LINKS_HEADER, OFFER_HEADER, PROGRESS_BYTES_MIN, RECHECK_HEADER, STOP_HEADER},
         wire,
     },
 };
@@ -35,6 +35,8 @@ impl PeerLinkService for RaftRpc {
         let health = &self.node.options.health;
         let wants_to_stop = health.is_raised(Condition::StopDelayed) || health.is_raised(Condition::Stopping);
         wire::put_header(response.metadata_mut(), STOP_HEADER, &wants_to_stop);
+        wire::put_header(response.metadata_mut(), RECHECK_HEADER, &health.is_raised(Condition::RecheckPending));
+        wire::put_header(response.metadata_mut(), LINKS_HEADER, &self.node.links());
         Ok(response)
     }
 
@@ -59,11 +61,21 @@ impl PeerLinkService for RaftRpc {
         &self,
         request: Request<pb::PeerReceivedRequest>,
     ) -> Result<Response<Self::ReceivedStream>, Status> {
-        self.caller(&request)?;
         let interval = self.node.options.timings.no_progress / REPORTS_PER_TIMEOUT;
-        let reports = stream::repeat(connection(&request)?.received_bytes.clone()).then(move |bytes| async move {
-            sleep(interval).await;
-            Ok(pb::PeerReceived { bytes: bytes.load(Ordering::Relaxed) })
+        let (sender, peers) = (self.caller(&request)?.node_id, self.node.peers.clone());
+        let reports = stream::repeat(connection(&request)?.received_bytes.clone()).then(move |bytes| {
+            // The sender may not know yet that the link is a port's, so bytes are reported at a voter's pace.
+            let (before, timings) = (bytes.load(Ordering::Relaxed), peers.timings(sender));
+            async move {
+                let until = Instant::now() + timings.no_progress / REPORTS_PER_TIMEOUT;
+                loop {
+                    sleep(interval).await;
+                    let bytes = bytes.load(Ordering::Relaxed);
+                    if bytes >= before + PROGRESS_BYTES_MIN || Instant::now() >= until {
+                        return Ok(pb::PeerReceived { bytes });
+                    }
+                }
+            }
         });
         let stopping = self.node.options.health.stopping(Phase::Consensus);
         Ok(Response::new(reports.take_until(stopping.cancelled_owned()).boxed()))

@@ -16,8 +16,8 @@ use openraft::{
     errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Timeout, Unreachable},
     network::{RPCOption, RPCTypes, RaftNetworkFactory, RaftNetworkV2},
     raft::{
-        AppendEntriesRequest, AppendResult, SnapshotResponse, TransferLeaderRequest, TransferLeaderResponse,
-        VoteRequest, VoteResponse,
+        AppendEntriesRequest, AppendError, AppendResult, SnapshotResponse, TransferLeaderRequest,
+        TransferLeaderResponse, VoteRequest, VoteResponse,
     },
 };
 use serde::{Serialize, de::DeserializeOwned};
@@ -28,6 +28,7 @@ use tokio::{
 use tonic::{Code, Status};
 
 use super::{
+    delivery::Delivery,
     limits::APPEND_WINDOW,
     snapshot::send::SnapshotSender,
     state_machine::Snapshot,
@@ -35,7 +36,7 @@ use super::{
         append_stream::LinkError,
         clocks::VoterClocks,
         peers::{ConnectionKind, PeerError, Peers},
-        wire,
+        ports, wire,
     },
 };
 
@@ -49,6 +50,7 @@ pub struct Network {
     pub(super) peers: Peers,
     pub(super) clocks: Arc<VoterClocks>,
     pub(super) snapshots: SnapshotSender,
+    pub(super) delivery: Delivery,
 }
 
 /// What a handle carries.
@@ -66,6 +68,9 @@ pub struct PeerHandle {
     traffic: Traffic,
     /// Heartbeats in flight. Each ends with its reply and the time of arrival.
     heartbeats: JoinSet<(Appended, Instant)>,
+    sent_to_port_at: Option<Instant>,
+    /// The port's last reply accepted a heartbeat.
+    port_accepts: bool,
 }
 
 impl RaftNetworkFactory<TypeConfig> for Network {
@@ -87,12 +92,19 @@ impl RaftNetworkFactory<TypeConfig> for Network {
 impl Network {
     #[doc(hidden)]
     pub fn new(own_id: NodeId, peers: Peers, clocks: Arc<VoterClocks>, snapshots: SnapshotSender) -> Self {
-        Self { own_id, peers, clocks, snapshots }
+        Self { own_id, peers, clocks, snapshots, delivery: Delivery::default() }
     }
 
     fn handle(&self, target: NodeId, node: &Node, traffic: Traffic) -> PeerHandle {
         self.peers.ensure(target, node);
-        PeerHandle { network: self.clone(), target, traffic, heartbeats: JoinSet::new() }
+        PeerHandle {
+            network: self.clone(),
+            target,
+            traffic,
+            heartbeats: JoinSet::new(),
+            sent_to_port_at: None,
+            port_accepts: false,
+        }
     }
 }
 
@@ -151,6 +163,14 @@ impl Network {
         wire::decode(&reply.payload).map_err(|error| malformed(&error))
     }
 
+    /// Fails while this node resigns from the term of `request`.
+    fn check_may_send(&self, request: &AppendEntriesRequest<TypeConfig>) -> Result<(), Error> {
+        match self.delivery.is_silent(request.vote.leader_id.term) {
+            true => Err(RPCError::Unreachable(Unreachable::from_string("this leader is stepping down"))),
+            false => Ok(()),
+        }
+    }
+
     fn timed_out(&self, target: NodeId, action: RPCTypes, timeout: Duration) -> Error {
         RPCError::Timeout(Timeout { action, id: self.own_id, target, timeout })
     }
@@ -162,6 +182,7 @@ impl Network {
         request: AppendEntriesRequest<TypeConfig>,
         connect: Duration,
     ) -> Appended {
+        self.check_may_send(&request)?;
         let range = wire::LogRange::from(&request);
         let answer: wire::HeartbeatReply =
             self.call(target, Call::Heartbeat, &wire::AppendRequest::from(request), connect).await?;
@@ -174,6 +195,9 @@ impl PeerHandle {
     /// Sends a heartbeat and returns the next reply within `interval`, which on a long link answers an earlier one. So
     /// heartbeats keep their rate at any distance. The replies renew openraft's lease, on which no read relies.
     async fn pipelined_heartbeat(&mut self, request: AppendEntriesRequest<TypeConfig>, interval: Duration) -> Appended {
+        if self.network.peers.is_port_link(self.target) {
+            return self.heartbeat_to_port(request, interval);
+        }
         let call = self.network.clone().heartbeat(self.target, request, interval);
         self.heartbeats.spawn(async { (call.await, Instant::now()) });
         let until = Instant::now() + interval;
@@ -183,6 +207,28 @@ impl PeerHandle {
             }
         }
         Err(self.network.timed_out(self.target, RPCTypes::AppendEntries, interval))
+    }
+
+    /// A port gets one heartbeat at a time, and few. It is part of no quorum, so its last reply stands for the others.
+    fn heartbeat_to_port(&mut self, request: AppendEntriesRequest<TypeConfig>, interval: Duration) -> Appended {
+        if let Some(Ok((reply, _))) = self.heartbeats.try_join_next() {
+            self.port_accepts = matches!(reply, Ok(Ok(_)));
+            // A conflict would be taken as one with this request, not with its own.
+            if matches!(reply, Err(_) | Ok(Err(AppendError::HigherVote(_)))) {
+                return reply;
+            }
+        }
+        let matched = request.prev_log_id;
+        if self.heartbeats.is_empty() && self.sent_to_port_at.is_none_or(|at| at.elapsed() >= ports::HEARTBEAT_INTERVAL)
+        {
+            let call = self.network.clone().heartbeat(self.target, request, interval);
+            self.heartbeats.spawn(async { (call.await, Instant::now()) });
+            self.sent_to_port_at = Some(Instant::now());
+        }
+        match self.port_accepts {
+            true => Ok(Ok(matched)),
+            false => Err(self.network.timed_out(self.target, RPCTypes::AppendEntries, interval)),
+        }
     }
 }
 
@@ -227,10 +273,11 @@ impl RaftNetworkV2<TypeConfig> for PeerHandle {
             let replies = input
                 .map(move |request| {
                     let range = wire::LogRange::from(&request);
-                    let reply = link.submit(wire::encode(&wire::AppendRequest::from(request)));
+                    let may_send = network.check_may_send(&request);
+                    let reply = may_send.map(|()| link.submit(wire::encode(&wire::AppendRequest::from(request))));
                     let network = network.clone();
                     async move {
-                        let payload: Bytes = reply.wait().await.map_err(|error| match error {
+                        let payload: Bytes = reply?.wait().await.map_err(|error| match error {
                             LinkError::Ended(_) => RPCError::Unreachable(Unreachable::from_string(error.to_string())),
                             LinkError::NoProgress(timeout) => {
                                 network.timed_out(target, RPCTypes::AppendEntries, timeout)
@@ -273,6 +320,7 @@ impl RaftNetworkV2<TypeConfig> for PeerHandle {
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         _option: RPCOption,
     ) -> Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>> {
+        let _noted = self.network.delivery.sends_snapshot(self.target);
         let sending = self.network.snapshots.send(&self.network.peers, self.target, vote, snapshot);
         tokio::select! {
             biased;

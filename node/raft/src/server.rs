@@ -68,6 +68,8 @@ pub async fn serve(
     let service = RaftServiceServer::new(service)
         .max_decoding_message_size(RAFT_MESSAGE_BYTES_MAX)
         .max_encoding_message_size(RAFT_MESSAGE_BYTES_MAX);
+    // The caller may be a port. A voter notices a silent peer on its own connections.
+    let no_progress = no_progress * crate::transport::ports::PATIENCE;
     Server::builder()
         .initial_stream_window_size(STREAM_WINDOW_BYTES)
         .initial_connection_window_size(CONNECTION_WINDOW_BYTES)

@@ -61,6 +61,10 @@ pub const BOUND_MAX: Duration = Duration::from_secs(3600);
 /// partner.
 pub const SERVED_STALENESS_MAX: Duration = Duration::from_secs(1);
 
+/// A node whose state is this stale has served no search for a second. An election takes less.
+#[doc(hidden)]
+pub const CUT_OFF_AFTER: Duration = Duration::from_secs(2);
+
 /// Largest frame that a client may send on a multiplexed stream, in bytes.
 pub const CALL_FRAME_BYTES_MAX: usize = 1024 * 1024;
 /// Largest request on a multiplexed stream, in bytes. A larger one would delay the calls behind it.

@@ -16,7 +16,7 @@ use crate::{
     backend::{AuditBackend, BoxFuture, Store},
     cluster::{self, Admin},
     health::{Condition, Effect, Phase},
-    jobs, monitor,
+    jobs, monitor, older,
     raft::{RaftNode, RaftOptions, StartError},
     recovery::{fork_guard::ForkWatch, loss, outages::Outages, readmit::Readmission, rejoin::Rejoin},
     seam::{Blocking, Connector, Host, Lane, Listener, run},
@@ -129,6 +129,7 @@ impl Assembly {
         }
         let admin = cluster::start(&node, options.local_without_quorum, extras.bars_removed);
         jobs::start(&node, &audit);
+        let older = older::start(&node, &audit, options.local_without_quorum).await;
         let awaits_load = extras.monitor.awaits_load;
         monitor::start(&admin, &audit, disks, extras.monitor).await;
         let wrap_store = extras.wrap_store.unwrap_or_else(|| Box::new(|store| store));
@@ -142,6 +143,7 @@ impl Assembly {
             options,
         };
         let api = Api::with_health(parts, health, writes_waiting_max);
+        api.older_states().get_or_init(|| older);
         api.set_gate(Box::new(gate.clone()));
         monitor::quotas::start(&node, api.clone());
         if awaits_load {

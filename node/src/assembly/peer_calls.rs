@@ -12,6 +12,7 @@ use crate::{
     backend::{AdminBackend, AdminError},
     cluster::{Admin, store_id},
     jobs::{audit_anchor, reindex},
+    older,
     raft::{
         service::PeerHandler,
         transport::{
@@ -38,6 +39,9 @@ impl PeerHandler for PeerCalls {
     async fn forwarded(&self, request: pb::ForwardRequest) -> pb::ForwardResponse {
         if request.method == store_id::METHOD {
             return store_id::forwarded(&self.readmission.node, &request.message).await;
+        }
+        if request.method == older::report::METHOD {
+            return older::report::forwarded(&self.admin.node, &self.audit, &request.message).await;
         }
         #[cfg(feature = "rocksdb")]
         if request.method == crate::officers::stored::METHOD {

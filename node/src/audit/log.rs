@@ -209,6 +209,18 @@ impl AuditLog {
         self.host.run(Lane::Read, read).await
     }
 
+    /// The id of the log that this node writes to; empty while it has no record.
+    pub(crate) fn log_id(&self) -> String {
+        self.history.log_id()
+    }
+
+    /// Up to `limit` records of that log after a sequence, as they were written.
+    pub(crate) async fn records_after(&self, after: u64, limit: usize) -> io::Result<AuditPage> {
+        let current = self.held().pop().expect("the present log is the last one");
+        let page = Page { from_ms: 0, until_ms: u64::MAX, after, limit };
+        self.find_in(&current, AuditQuestion::Matching(Box::default()), page).await
+    }
+
     /// Reads one page from one log.
     async fn find_in(&self, log: &Held, question: AuditQuestion, page: Page) -> io::Result<AuditPage> {
         let until = self.host.clock.boot() + limits::AUDIT_FIND_TIME_MAX;

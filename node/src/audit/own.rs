@@ -77,6 +77,11 @@ pub fn leave(files: &dyn FileSystem, directory: &Path, entry: AuditEntry, outcom
 }
 
 impl AuditLog {
+    /// An entry whose caller is this node, in the cluster of `country`.
+    pub(crate) fn own_entry(&self, country: &str, operation: &'static str, detail: String) -> AuditEntry {
+        entry_as(&self.host, [country, &self.options.cluster_id, &self.options.node_name], operation, detail)
+    }
+
     /// Moves the records of [`leave`] to the log. After a crash it may repeat one, which readers merge.
     pub(crate) async fn take_pending(&self) -> io::Result<()> {
         let (files, folder) = (self.host.files.clone(), self.options.directory.join(PENDING));
@@ -100,12 +105,11 @@ impl AuditLog {
             tracing::warn!("the audit log stays open-ended, because it was not compared with its archive");
             return;
         }
-        let caller = [country, &self.options.cluster_id, &self.options.node_name];
         let (files, directory) = (self.host.files.clone(), self.options.directory.clone());
         // After a failure, the log stays open-ended.
         if let Ok(members) = self.host.run(Lane::Read, move || Members::read(&SeamDisk(&*files), &directory)).await {
             let summary = members.summary(self.host.clock.wall_ms());
-            let _ = self.record(entry_as(&self.host, caller, alert_audit::CLOSE, summary)).await;
+            let _ = self.record(self.own_entry(country, alert_audit::CLOSE, summary)).await;
         }
     }
 

@@ -2,7 +2,6 @@
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
-use alert_cluster_config::identity::certifies;
 use alert_core::{
     alert::time::{self, iso_text},
     pb,
@@ -16,7 +15,7 @@ use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 
 use super::{cluster_checks::ClusterChecks, join, placement::Placement, report::Reporter, upgrade};
 use crate::{
-    backend::{AdminBackend, AdminError, BoxFuture, Deadline, Level, Store},
+    backend::{AdminBackend, AdminError, BoxFuture, Deadline},
     health::{Condition, Effect},
     raft::{RaftNode, propose::store_proposal},
     storage::types::{LogId, NodeId},
@@ -29,7 +28,7 @@ const LOOK: Duration = Duration::from_millis(5);
 const ASK_AGAIN: Duration = Duration::from_secs(1);
 
 /// How long a snapshot waits for a quorum: an election may be under way.
-const QUORUM_PATIENCE: Duration = Duration::from_secs(3);
+pub(super) const QUORUM_PATIENCE: Duration = Duration::from_secs(3);
 
 /// Administration of one node's cluster.
 #[derive(Clone)]
@@ -350,20 +349,21 @@ impl AdminBackend for Admin {
     fn may_stop(&self, node_id: u64) -> BoxFuture<'_, Result<pb::MayStopResponse, AdminError>> {
         Box::pin(async move {
             let node_id = if node_id == 0 { self.node.id() } else { node_id };
-            // Only a confirmed membership counts: a learner may have become a voter since.
-            self.node.read(Level::Linearizable, Deadline::now() + QUORUM_PATIENCE).await.map_err(|error| {
-                AdminError::NotReady(format!("node {} cannot confirm the membership: {error}", self.node.id()))
-            })?;
-            let member = self.node.view().membership().nodes().map(|(id, _)| *id).find(|id| certifies(node_id, *id));
-            let node_id = member.ok_or(AdminError::UnknownNode(node_id))?;
-            let reason = self.checks.may_stop(node_id).await.err();
-            Ok(pb::MayStopResponse {
-                node_id,
-                may_stop: reason.is_none(),
-                reason: reason.unwrap_or_default(),
-                answer: None,
-            })
+            let pb::MayStopTogetherResponse { node_ids, may_stop, reason, .. } =
+                self.may_all_stop(&[], &[node_id]).await?;
+            Ok(pb::MayStopResponse { node_id: node_ids[0], may_stop, reason, answer: None })
         })
+    }
+
+    fn may_stop_together(
+        &self,
+        asked: pb::MayStopTogetherRequest,
+    ) -> BoxFuture<'_, Result<pb::MayStopTogetherResponse, AdminError>> {
+        Box::pin(async move { self.may_all_stop(&asked.sites, &asked.node_ids).await })
+    }
+
+    fn demote(&self, node_id: u64, deadline: Deadline) -> BoxFuture<'_, Result<pb::MembershipResponse, AdminError>> {
+        Box::pin(self.members_after(deadline, join::demote(&self.node, node_id, deadline)))
     }
 
     fn versions(&self) -> Result<pb::Versions, AdminError> {

@@ -76,11 +76,11 @@ impl ClusterChecks {
         !self.node.health().has(Effect::Unready) && !self.is_leaving.load(Ordering::SeqCst) && self.node.is_serving()
     }
 
-    /// Pings the members, and says why `id` may not stop.
-    pub async fn may_stop(&self, id: u64) -> Result<(), String> {
+    /// Pings the members, and says why `ids` may not stop.
+    pub async fn may_stop(&self, ids: &[u64]) -> Result<(), String> {
         let others = self.node.pongs().await.into_iter().filter_map(|(id, pong)| Some((id, pong?.condition)));
         let connected = others.chain([(self.node.id(), Some(self.condition()))]).collect();
-        may_stop(id, self.node.view().membership().membership().get_joint_config(), &ready(&connected)).map_err(
+        may_stop(ids, self.node.view().membership().membership().get_joint_config(), &ready(&connected)).map_err(
             |reason| {
                 let has_old = connected.values().any(Option::is_none);
                 reason + if has_old { "; a release before 0.3.0 does not report its readiness" } else { "" }
@@ -149,7 +149,8 @@ impl ClusterChecks {
         compare(Condition::TokenKeyDiffers, Condition::TokenKeyUncompared, "the token key is different", |it| {
             it.token_key
         });
-        self.node.is_serving() && may_stop(self.node.id(), membership.membership().get_joint_config(), &ready).is_ok()
+        self.node.is_serving()
+            && may_stop(&[self.node.id()], membership.membership().get_joint_config(), &ready).is_ok()
     }
 }
 

@@ -2,7 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use alert_core::{pb, state::command::Command};
+use alert_core::{
+    pb,
+    state::{
+        command::Command,
+        sites::{SiteCommand, Unchecked, read_sites},
+    },
+};
 use openraft::ChangeMembers;
 
 use crate::{
@@ -84,7 +90,47 @@ pub async fn remove(
         let answer = node.proposer().propose(store_proposal(command), deadline).await;
         answer.map(drop).map_err(|error| AdminError::Failed(format!("failed to bar node {node_id}: {error}")))?;
     }
+    report_unchecked(node, node_id, deadline).await?;
     node.changes().change(turn, removal, false, deadline).await
+}
+
+/// Makes a voter a read replica, which only an operator can promote again.
+pub async fn demote(node: &RaftNode, node_id: NodeId, deadline: Deadline) -> Result<(), AdminError> {
+    let turn = node.changes().turn().await?;
+    let change = node.changes().removal(node_id, deadline).await?;
+    let command = Command::Site(SiteCommand::Demote { node_id }.into());
+    if !node.proposer().takes(&command) {
+        return Err(refused("a demotion needs feature version 5; finish the upgrade first"));
+    }
+    // This goes first, or the leader would promote the member again. It has no effect on a voter.
+    propose(node, command, deadline).await?;
+    match change {
+        ChangeMembers::RemoveVoters(_) => node.changes().change(turn, change, true, deadline).await,
+        _ => Ok(()),
+    }
+}
+
+/// Only a node itself checks its searches of older data again. So its removal is reported, unless it says that it has none.
+async fn report_unchecked(node: &RaftNode, node_id: NodeId, deadline: Deadline) -> Result<(), AdminError> {
+    let member = node.view().node(node_id).ok_or(AdminError::UnknownNode(node_id))?;
+    let sites = read_sites(&*node.newest()?.view).map_err(|error| AdminError::Failed(error.to_string()))?;
+    if !sites.has_had_max_age(&member.data_centre) && node.peers().measured(node_id).is_none_or(|it| !it.awaits_recheck)
+    {
+        return Ok(());
+    }
+    let answers = node.pongs().await.into_iter().any(|(id, pong)| id == node_id && pong.is_some());
+    if answers && node.peers().measured(node_id).is_some_and(|it| !it.awaits_recheck) {
+        return Ok(());
+    }
+    let until_ms = node.view().time_ms();
+    let reason = "the node was removed, and may have had searches of older data to check".into();
+    let unchecked = Unchecked { node: member.name, searches: 0, from_ms: 0, until_ms, reason };
+    propose(node, Command::Site(SiteCommand::ReportUnchecked(unchecked).into()), deadline).await
+}
+
+async fn propose(node: &RaftNode, command: Command, deadline: Deadline) -> Result<(), AdminError> {
+    let answer = node.proposer().propose(store_proposal(command), deadline).await?;
+    answer.map(drop).map_err(|rejection| AdminError::Failed(format!("the state refused the command: {rejection:?}")))
 }
 
 async fn add(node: &RaftNode, request: &pb::JoinRequest, bars: bool, deadline: Deadline) -> Result<(), AdminError> {

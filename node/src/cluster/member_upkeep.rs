@@ -6,10 +6,12 @@ use std::{
     time::Duration,
 };
 
+use alert_core::state::sites::read_sites;
 use openraft::ChangeMembers;
 use tokio::time::Instant;
 
 use crate::{
+    backend::{Level, ReadHandle, Store},
     health::{Duty, Round},
     raft::{RaftNode, transport::advertisements::moved},
     storage::types::{Node, NodeId},
@@ -81,7 +83,7 @@ impl Duty<RaftNode> for MemberUpkeep {
             let change = if let Some(entry) = self.new_entry(node, *id, member).await {
                 // Safe, because the incarnation stays: no other node can answer for this id.
                 ChangeMembers::SetNodes(BTreeMap::from([(*id, entry)]))
-            } else if is_learner && self.is_due_for_promotion(node, *id, member) {
+            } else if is_learner && self.is_due_for_promotion(node, *id, member) && may_be_promoted(node, *id).await {
                 ChangeMembers::AddVoterIds(BTreeSet::from([*id]))
             } else {
                 continue;
@@ -91,4 +93,11 @@ impl Duty<RaftNode> for MemberUpkeep {
         }
         Some(INTERVAL)
     }
+}
+
+/// A new leader may not have applied a demotion yet, so this needs a confirmed state.
+async fn may_be_promoted(node: &RaftNode, id: NodeId) -> bool {
+    let is_allowed = |state: ReadHandle| read_sites(&*state.view).is_ok_and(|sites| !sites.demoted.contains(&id));
+    node.newest().is_ok_and(is_allowed)
+        && node.read(Level::Linearizable, Instant::now() + RETRY_INTERVAL).await.is_ok_and(is_allowed)
 }

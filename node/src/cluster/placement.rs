@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
-use alert_core::pb::DescribeRequest;
+use alert_core::{mutants::NamedMutant, pb::DescribeRequest};
 use parking_lot::Mutex;
 use tokio::time::{Instant, timeout};
 
@@ -23,6 +23,8 @@ use crate::{
 };
 
 const INTERVAL: Duration = Duration::from_millis(200);
+/// Over a thin link, a port connects to one voter after another.
+const PORT_RETURNS_WITHIN: Duration = Duration::from_secs(20);
 /// A leader must be degraded for this long. The followers' offers arrive later than its own.
 const CONFIRM_FOR: Duration = Duration::from_millis(1400);
 /// The least time between two transfers for one reason. Writes wait during each.
@@ -154,7 +156,36 @@ impl Placement {
         let least =
             if self.node.health().is_raised(Condition::DiskSlow) { SERVED_STALENESS_MAX } else { Duration::ZERO };
         let latency = self.round_trip().map(|round_trip| delays.writes.max(round_trip + delays.disk).max(least));
-        Voter { id: self.node.id(), offer: Offer { fitness: self.fitness(), latency }, lags: false, site }
+        let (id, offer) = (self.node.id(), Offer { fitness: self.fitness(), latency });
+        Voter { id, offer, lags: false, unreached: self.unreached(id).len(), site }
+    }
+
+    /// The members with which a voter's link is broken. A link is broken if either end says so. An old release reports none, and
+    /// counts as equal to this node.
+    fn unreached(&self, voter: NodeId) -> Vec<NodeId> {
+        let (node, membership) = (&self.node, self.node.view().membership());
+        let own = node.links();
+        let links_of = |id| match id {
+            _ if id == node.id() => Some(own.clone()),
+            // Its last report may be old.
+            _ if own.disconnected.contains(&id) && id != voter => None,
+            _ => node.peers().links_of(id),
+        };
+        let Some(links) = links_of(voter) else { return self.unreached(node.id()) };
+        let is_broken = |id: &NodeId| links.is_broken(*id) || links_of(*id).is_some_and(|it| it.is_broken(voter));
+        membership.nodes().map(|(id, _)| *id).filter(|id| *id != voter).filter(is_broken).collect()
+    }
+
+    /// True if some voter could be elected, and could commit, without this node.
+    fn others_are_a_quorum(&self) -> bool {
+        let (others, membership) = (self.others(), self.node.view().membership());
+        let able = Vec::from_iter(others.iter().filter(|it| it.offer.fitness != Fitness::Unfit).map(|it| it.id));
+        able.iter().any(|candidate| {
+            let lost = self.node.peers().links_of(*candidate).unwrap_or_default().disconnected;
+            membership.membership().get_joint_config().iter().all(|voters| {
+                2 * voters.iter().filter(|id| able.contains(id) && !lost.contains(id)).count() > voters.len()
+            })
+        })
     }
 
     /// The other voters that have answered lately.
@@ -165,6 +196,7 @@ impl Placement {
                 id,
                 offer: offer_of(&node.peers().measured(id)?),
                 lags: !node.changes().keeps_up(id),
+                unreached: self.unreached(id).len(),
                 site: self.site(&membership.get_node(&id)?.data_centre),
             })
         };
@@ -202,17 +234,22 @@ pub struct Mover {
     /// Since when each successor has been better without a break.
     better: BTreeMap<(Reason, NodeId), Instant>,
     /// One for each [`Reason`].
-    backoffs: [Backoff; 3],
+    backoffs: [Backoff; 4],
+    /// For how long commits must have stalled.
+    stalls: Backoff,
     /// It outlasts a transfer: with a stalled log, openraft takes this node for the leader until its vote is synced.
     hold: Option<Hold>,
 }
 
 impl Mover {
     pub fn new(node: &RaftNode) -> Self {
-        let waits = [Duration::ZERO, CONFIRM_FOR, Duration::from_secs(node.options().cluster.preferred_after_s)];
+        let (no_progress, for_site) = (node.options().timings.no_progress, node.options().cluster.preferred_after_s);
+        let backoff = |base| Backoff { base, transfers: 0, last_transfer: None };
         Self {
             better: BTreeMap::new(),
-            backoffs: waits.map(|base| Backoff { base, transfers: 0, last_transfer: None }),
+            // Each node notices a failed member at another time.
+            backoffs: [Duration::ZERO, CONFIRM_FOR, no_progress, Duration::from_secs(for_site)].map(backoff),
+            stalls: backoff(no_progress),
             hold: None,
         }
     }
@@ -223,15 +260,30 @@ impl Duty<Arc<Placement>> for Mover {
         let (node, before) = (&placement.node, std::mem::take(&mut self.better));
         self.hold = node.health().has(Effect::HoldWrites).then(|| node.view().hold());
         let (true, Ok(_moving)) = (node.view().leads(), placement.moving.try_lock()) else { return Some(INTERVAL) };
+        if let Some(stalled_for) = node.commits_stalled_for().filter(|time| *time >= self.stalls.wait())
+            && placement.others_are_a_quorum()
+            && !NamedMutant::STALLED_LEADER_STAYS.is_planted()
+        {
+            tracing::warn!(?stalled_for, "no quorum receives this leader's entries: stepping down");
+            if node.resign().await.is_none() {
+                tracing::warn!("no other leader was elected in time");
+            }
+            self.stalls.note_transfer();
+            return Some(INTERVAL);
+        }
         let (own, others) = (placement.as_leader(), placement.others());
         // One slow disk operation does not restart the long wait for a preferred site.
         let steady = others.iter().filter(|voter| voter.offer.fitness == Fitness::Fit && !voter.lags);
+        let steady = steady.filter(|voter| voter.unreached <= own.unreached);
         self.better.extend(steady.filter_map(|voter| before.get_key_value(&(Reason::Site, voter.id))));
         let (mut best, Some(reason)) = successors(&own, &others) else { return Some(INTERVAL) };
         let since = |id| before.get(&(reason, id)).copied().unwrap_or_else(Instant::now);
         self.better.extend(best.iter().map(|id| ((reason, *id), since(*id))));
         let backoff = &mut self.backoffs[reason as usize];
-        best.retain(|id| since(*id).elapsed() >= backoff.wait());
+        let unreached = placement.unreached(node.id());
+        let lacks_only_ports = reason == Reason::Reach && unreached.iter().all(|id| node.peers().is_port_link(*id));
+        let wait = backoff.wait().max(if lacks_only_ports { PORT_RETURNS_WITHIN } else { Duration::ZERO });
+        best.retain(|id| since(*id).elapsed() >= wait);
         if best.is_empty() || reason != Reason::Unfit && !node.changes().is_idle() {
             return Some(INTERVAL);
         }
@@ -247,6 +299,9 @@ impl Duty<Arc<Placement>> for Mover {
         let condition = health.cause(Effect::DoNotLead).or_else(|| health.cause(Effect::AvoidLeading));
         match (reason, condition) {
             (Reason::Site, _) => tracing::info!(?best, "moving leadership to a preferred data centre"),
+            (Reason::Reach, _) => {
+                tracing::warn!(?best, ?unreached, "another voter reaches more members: transferring leadership");
+            }
             (_, Some(reason)) => tracing::warn!(?best, reason, "another voter is fitter: transferring leadership"),
             _ => tracing::warn!(?best, ?latency, "this leader is much slower than a follower: transferring leadership"),
         }

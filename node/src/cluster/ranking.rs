@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use alert_core::mutants::NamedMutant;
+
 use crate::{
     limits::SERVED_STALENESS_MAX,
     raft::transport::link::{Fitness, Offer},
@@ -17,6 +19,8 @@ pub struct Voter {
     pub offer: Offer,
     /// It lacks much of the log.
     pub lags: bool,
+    /// The number of members with which its link is broken.
+    pub unreached: usize,
     /// The position of its site among the preferred ones.
     pub site: usize,
 }
@@ -27,6 +31,8 @@ pub enum Reason {
     Unfit,
     /// It is impaired or slow.
     Degraded,
+    /// Another voter reaches more members.
+    Reach,
     Site,
 }
 
@@ -43,13 +49,16 @@ pub fn successors(leader: &Voter, others: &[Voter]) -> (Vec<NodeId>, Option<Reas
         let rivals = others.iter().chain([leader]).filter(|other| class(other) == class(voter));
         let limit = rivals.filter_map(|other| other.offer.latency).min().map(|fastest| 2 * fastest + MARGIN);
         // A voter of an old release reports no latency, and counts as neither faster nor slower than the leader.
-        (class(voter), limit.is_some() && voter.offer.latency.or(leader.offer.latency) > limit, voter.site)
+        let is_slow = limit.is_some() && voter.offer.latency.or(leader.offer.latency) > limit;
+        let unreached = if NamedMutant::REACH_IGNORED.is_planted() { 0 } else { voter.unreached };
+        (class(voter), is_slow, unreached, voter.site)
     };
     let (own, Some(best)) = (rank(leader), others.iter().map(rank).min()) else { return (Vec::new(), None) };
     let reason = match (own, best) {
         (_, ((true, ..), ..)) => None,
         (((true, ..), ..), _) => Some(Reason::Unfit),
         _ if (best.0, best.1) < (own.0, own.1) => Some(Reason::Degraded),
+        _ if (best.0, best.1, best.2) < (own.0, own.1, own.2) => Some(Reason::Reach),
         _ => (best < own).then_some(Reason::Site),
     };
     (others.iter().filter(|voter| rank(voter) == best).map(|voter| voter.id).collect(), reason)
@@ -65,6 +74,7 @@ mod tests {
             id,
             offer: Offer { fitness, latency: (ms > 0).then(|| Duration::from_millis(ms)) },
             lags: false,
+            unreached: 0,
             site,
         };
         (1..).zip(all).map(voter).collect()
@@ -87,6 +97,16 @@ mod tests {
         ] {
             let all = voters(all);
             assert_eq!(successors(&all[0], &all[1..]), (best.to_vec(), reason), "{all:?}");
+        }
+    }
+
+    #[test]
+    fn reach_outranks_the_site_but_not_fitness() {
+        for (third, reason) in [(Fit, Some(Reason::Reach)), (Impaired, None)] {
+            let mut all = voters([(Fit, 5, 0), (Fit, 5, 1), (third, 5, 2)]);
+            (all[0].unreached, all[1].unreached) = (1, 1);
+            assert_eq!(successors(&all[0], &all[1..]).1, reason);
+            assert_eq!(successors(&all[2], &all[..2]).1.is_none(), reason.is_some(), "it is not handed back");
         }
     }
 

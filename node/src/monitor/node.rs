@@ -84,6 +84,7 @@ fn look(admin: &Admin, members: &mut BTreeSet<String>) {
     }
     gauge!(metric::IS_LEADER).set(f64::from(u8::from(matches!(leadership, Leadership::Me { .. }))));
     gauge!(metric::READY).set(u8::from(!health.has(Effect::Unready)));
+    gauge!(metric::READINESS).set(*health.readiness().borrow() as u8);
     gauge!(metric::TERM).set(leadership.term() as f64);
     if let Ok(handle) = node.served() {
         for state in 1..=pb::AlertState::Deleted as i32 {

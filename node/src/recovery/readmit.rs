@@ -9,7 +9,11 @@ use alert_cluster_config::identity::{REJOIN_ID_STEP, certifies};
 use alert_core::{
     audit::PROPOSED,
     pb,
-    state::{command::Command, read_barred, read_command_level},
+    state::{
+        command::Command,
+        read_barred, read_command_level,
+        sites::{Sites, read_sites},
+    },
 };
 use anyhow::{bail, ensure};
 use futures::{StreamExt, stream::FuturesUnordered};
@@ -102,6 +106,7 @@ impl Readmission {
         let last_used = read_used_node_ids(&*state.view)?.into_keys().filter(|id| certifies(certified, *id)).max();
         let needs_id = !asked.is_empty || !certifies(certified, asked.node_id) || last_used >= Some(asked.node_id);
         let barred = read_barred(&*state.view)?.into_iter().rfind(|id| certifies(certified, *id));
+        let Sites { demoted, .. } = read_sites(&*state.view)?;
         let is_seed = self.node.options().cluster.initial_members.contains(&asked.raft_address);
         // An empty machine still gets an unused id, under which an operator can add it.
         if former.is_none() && barred.is_some() && barred >= last_used && !(asked.is_empty && needs_id) {
@@ -115,7 +120,9 @@ impl Readmission {
                 ..Default::default()
             });
         }
-        let votes = membership.voter_ids().any(|id| id == replaces) || self.awaits_promotion(replaces) || is_seed;
+        let votes = membership.voter_ids().any(|id| id == replaces)
+            || self.awaits_promotion(replaces)
+            || is_seed && !demoted.iter().any(|id| certifies(certified, *id));
         let pb::PeerRejoin { node_id, name, raft_address, .. } = asked;
         let request =
             pb::JoinRequest { node_id, name, raft_address, replaces, read_replica: !votes, ..Default::default() };
@@ -161,7 +168,11 @@ impl Readmission {
 
     fn awaits_promotion(&self, id: u64) -> bool {
         let said = self.node.view().node(id).and_then(|node| self.node.hello().advertisements.of(id, &node));
-        said.is_some_and(|said| said.wants_vote) && self.node.view().membership().voter_ids().all(|voter| voter != id)
+        let is_demoted =
+            self.node.newest().is_ok_and(|it| read_sites(&*it.view).is_ok_and(|it| it.demoted.contains(&id)));
+        !is_demoted
+            && said.is_some_and(|said| said.wants_vote)
+            && self.node.view().membership().voter_ids().all(|voter| voter != id)
     }
 
     /// Fails unless the other voters are a healthy quorum, and no other node is on its way in.

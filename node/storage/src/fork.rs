@@ -6,6 +6,7 @@ use alert_core::{
         Caches, Loss, View, ViewError, Write,
         exchange::unconfirm_sources,
         family::{Family, sys},
+        sites::report_left_behind,
     },
 };
 use serde::{Deserialize, Serialize};
@@ -35,12 +36,16 @@ impl Fork {
         Ok(view.get(Family::Sys, sys::FORK)?.map(|bytes| codec::decode(&bytes)).transpose()?)
     }
 
-    /// Makes followed sources incomplete until their owners confirm them. A drill asks no owner, so it is exempt.
-    pub(super) fn unconfirm_sources(&self, state: &StateStore) -> Result<(), StateError> {
+    /// Makes followed sources incomplete until their owners confirm them, and reports the searches of older data that
+    /// the former members can no longer check. A drill is exempt.
+    pub(super) fn note_doubts(&self, state: &StateStore) -> Result<(), StateError> {
         if self.is_drill {
             return Ok(());
         }
         let writes = unconfirm_sources(&state.read()?, &mut Caches::new(state.normalisers()))?;
+        state.apply_batch(writes, state.raft_meta())?;
+        let members = self.former_members.iter().map(|it| (it.name.as_str(), it.data_centre.as_str()));
+        let writes = report_left_behind(&state.read()?, &mut Caches::new(state.normalisers()), members, self.at_ms)?;
         state.apply_batch(writes, state.raft_meta()).map(drop)
     }
 

@@ -168,7 +168,7 @@ pub async fn recover_and(
     let fork = fork.unwrap_or(Fork { parent_epoch, log_index, revision, at_ms, former_members, is_drill });
     drop(view);
     change(&storage.state)?;
-    fork.unconfirm_sources(&storage.state)?;
+    fork.note_doubts(&storage.state)?;
     let mut writes = used_node_ids(&alone);
     writes.extend(fork.writes(epoch, loss));
     let raft = RaftMeta { last_applied: Some(last), membership: StoredMembership::new(Some(last), alone) };

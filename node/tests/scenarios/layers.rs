@@ -11,7 +11,7 @@ const LAYERS: &[&[&str]] = &[
     &["access", "assembly", "preflight"],
     &["maintenance", "monitor"],
     &["recovery"],
-    &["cluster", "jobs", "officers"],
+    &["cluster", "jobs", "officers", "older"],
     &["api", "raft", "audit"],
     &["backend", "storage"],
     &["net"],

@@ -79,6 +79,10 @@ pub static ROUTES: &[Route] = &[
     Route { path: "/v1/officer-policy/get", operation: &op::GET_OFFICER_POLICY },
     Route { path: "/v1/officer-policy/preview", operation: &op::PREVIEW_OFFICER_POLICY },
     Route { path: "/v1/officer-policy/put", operation: &op::PUT_OFFICER_POLICY },
+    Route { path: "/v1/sites/list", operation: &op::LIST_SITES },
+    Route { path: "/v1/sites/put-max-age", operation: &op::PUT_MAX_AGE },
+    Route { path: "/v1/sites/drain", operation: &op::DRAIN_SITE },
+    Route { path: "/v1/sites/may-stop", operation: &op::MAY_STOP_TOGETHER },
     Route { path: "/v1/expiries", operation: &op::LIST_EXPIRIES },
     Route { path: "/v1/status", operation: &op::CLUSTER_STATUS },
 ];

@@ -2,7 +2,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use alert_proto::{Gap, TraceContext, v1::RunMetadata};
+use alert_proto::{Gap, OlderData, TraceContext, v1::RunMetadata};
 use alert_runtime::{
     backend::Deadline,
     limits::{CALL_DEADLINE_DEFAULT, JSON_INLINE_BYTES_MAX, MESSAGE_BYTES_MAX},
@@ -155,7 +155,7 @@ fn request(peer: &Peer, headers: &HeaderMap, deadline: Option<Deadline>) -> Requ
     if let Some(trace) = headers.get(TraceContext::HEADER).and_then(|value| TraceContext::parse(value.to_str().ok()?)) {
         trace.add_to_metadata(request.metadata_mut());
     }
-    for name in [RunMetadata::HEADER, Officer::HEADER] {
+    for name in [RunMetadata::HEADER, Officer::HEADER, OlderData::HEADER] {
         if let Some(value) = headers.get(name).and_then(|value| value.as_bytes().try_into().ok()) {
             request.metadata_mut().insert(name, value);
         }

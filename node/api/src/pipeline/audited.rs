@@ -100,13 +100,14 @@ impl Api {
     /// Proposes the record of an administrative action that changes replicated state. A membership entry cannot carry a
     /// record. But this entry precedes it in the log, so the action cannot commit without it.
     pub(crate) async fn announce(&self, call: &Call) -> ApiResult<()> {
-        use operations::{ACCEPT_LOSS, ADD_LEARNER, FINALISE_UPGRADE, JOIN, PROMOTE, REMOVE_NODE, SET_TIME};
+        use operations::{ACCEPT_LOSS, ADD_LEARNER, DEMOTE, FINALISE_UPGRADE, JOIN, PROMOTE, REMOVE_NODE, SET_TIME};
         let leads = matches!(*self.store().leadership().borrow(), Leadership::Me { .. });
         if !leads
             || !call.operation.is_one_of(&[
                 &JOIN,
                 &ADD_LEARNER,
                 &PROMOTE,
+                &DEMOTE,
                 &REMOVE_NODE,
                 &SET_TIME,
                 &ACCEPT_LOSS,

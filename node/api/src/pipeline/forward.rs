@@ -84,7 +84,7 @@ fn decode(method: &str, message: Bytes) -> ApiResult<Box<dyn AnyOperate>> {
         PutAttachmentRequest RetireAuditRequest PutSourceRequest PutSourceGapRequest
         RevokeCertificateRequest PutClusterQuotaRequest CloseDecisionReviewRequest ReserveQuota
         ReportComparisonRequest UndoRequest PutChangeLimitRequest RevertRequest DraftChangeRequest
-        PutApprovalRuleRequest PutCallerRequest PutOfficerPolicyRequest
+        PutApprovalRuleRequest PutCallerRequest PutOfficerPolicyRequest PutMaxAgeRequest DrainSiteRequest
     }
     Err(ApiError::new(ErrorCode::Unimplemented, "this call cannot be forwarded"))
 }

@@ -98,12 +98,15 @@ impl Api {
         }
         // Followed alerts are never passed on.
         if reading.agreement.is_none() {
-            for (state, reason) in shortfalls(&*reading.handle.view, &reading.rules, reading.now_ms)? {
+            for (state, reason) in shortfalls(&*reading.handle.view, &reading.rules, reading.sources_at_ms())? {
                 gaps.retain(|it| !it.gap.source.eq_ignore_ascii_case(&state.name));
                 let is_hidden = viewer.hidden_sources().iter().any(|it| it.system.eq_ignore_ascii_case(&state.name));
                 let code = if is_hidden { Gap::SOURCE_WITHHELD } else { Gap::SOURCE_BEHIND };
-                let status =
-                    if !is_hidden && state.is_stale(&reading.rules, reading.now_ms) { Stale } else { Unavailable };
+                let status = if !is_hidden && state.is_stale(&reading.rules, reading.sources_at_ms()) {
+                    Stale
+                } else {
+                    Unavailable
+                };
                 let as_of_ms = Some(state.progress.as_of_ms).filter(|at_ms| *at_ms > 0);
                 gaps.push(StateGap::new(code, &state.name, &reason, status, as_of_ms));
             }
@@ -115,7 +118,7 @@ impl Api {
         let mut gaps = Vec::new();
         for record in reading.rules.sources() {
             let (source, as_of_ms) = (&record.system, record.complete_at_ms());
-            if record.is_stale(reading.now_ms) && self.relies_on(reading, record)? {
+            if record.is_stale(reading.sources_at_ms()) && self.relies_on(reading, record)? {
                 let reason = format!("its last complete sync was at {}", iso_text(record.synced_at_ms));
                 gaps.push(StateGap::new(Gap::LIST_STALE, source, &reason, Stale, as_of_ms));
             } else if record.sync.rejected > 0 {

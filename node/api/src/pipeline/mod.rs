@@ -8,6 +8,7 @@ pub(super) mod erased;
 pub(super) mod forward;
 pub(super) mod frame;
 mod gaps;
+mod older;
 pub(super) mod read;
 pub(super) mod redact;
 mod refusals;

@@ -3,7 +3,7 @@
 use std::{pin::pin, sync::Arc, task::Poll, time::Duration};
 
 use alert_core::{
-    alert::{Agreement, Gate, Role, RuleSet, Viewer, canonicalise, rules::lists},
+    alert::{Agreement, Gate, Role, RuleSet, Viewer, canonicalise, rules::lists, time::iso_text},
     mutants::Mutant,
     pb,
     search::Normaliser,
@@ -11,8 +11,12 @@ use alert_core::{
 };
 use alert_proto::{Gap, reflect::Reflect};
 use alert_runtime::{
-    backend::{AuditEntry, Leadership, Level, ReadError, ReadHandle, Receipt},
+    backend::{
+        AuditEntry, Leadership, Level, ReadError, ReadHandle, Receipt,
+        older::{AUDIT_MARK, Older},
+    },
     limits::{BOUND_MAX, SERVED_STALENESS_MAX, WORK_STALENESS_MAX},
+    ops::metric,
 };
 use futures::FutureExt;
 
@@ -22,7 +26,7 @@ use crate::{
     errors::{ApiError, ApiResult, ErrorCode, duration},
     request::{
         call::Call,
-        operations::{DefaultLevel, GapScope, Kind},
+        operations::{DefaultLevel, GapScope, Kind, SEARCH, SEARCH_BATCH},
     },
     tokens::TokenKind,
 };
@@ -36,6 +40,8 @@ pub struct Reading {
     /// Outside the promise of one second: for national callers who asked for whatever is here, or whom policy rather gives
     /// an old answer than none.
     may_be_old: bool,
+    /// Set if the caller has accepted the age of this state.
+    pub(crate) older: Option<Box<Older>>,
     pub viewer: Arc<Viewer>,
     pub(super) sights: Arc<Sights>,
     /// Present for partners.
@@ -58,6 +64,11 @@ pub struct Reading {
 }
 
 impl Reading {
+    /// The time at which the age of a source is judged. An older state says nothing of later syncs.
+    pub(super) fn sources_at_ms(&self) -> u64 {
+        if self.older.is_some() { self.as_of_ms } else { self.now_ms }
+    }
+
     /// A copy of `message` with its codes and countries in their canonical spelling. The request itself stays as it
     /// was sent, for the audit log and the deduplication table.
     pub(crate) fn canonical<M: Reflect + Clone>(&self, message: &M) -> M {
@@ -175,6 +186,10 @@ impl Api {
         self.options().local_without_quorum && !call.is_partner()
     }
 
+    pub(super) fn asked_level(&self, call: &Call, options: Option<&pb::ReadOptions>) -> ApiResult<Level> {
+        Ok(self.level(call, options)?.level)
+    }
+
     /// What the caller asks for.
     fn level(&self, call: &Call, options: Option<&pb::ReadOptions>) -> ApiResult<Asked> {
         let none = pb::ReadOptions::default();
@@ -206,12 +221,24 @@ impl Api {
 
     /// Who looks at `handle`: for a partner, under which agreement, if it is in force.
     pub(crate) fn look(&self, call: &Call, handle: ReadHandle, level: Level) -> ApiResult<Reading> {
+        self.look_at(call, handle, level, None)
+    }
+
+    /// [`Self::look`], also at an `older` state.
+    pub(super) fn look_at(
+        &self,
+        call: &Call,
+        handle: ReadHandle,
+        level: Level,
+        older: Option<Older>,
+    ) -> ApiResult<Reading> {
         self.check_still_admitted(call, &handle)?;
         let meta = &handle.meta;
         let clock = &self.host().clock;
         let now_ms = meta.time_ms.max(clock.wall_ms());
         let age = handle.age_at(clock.boot());
         let as_of_ms = age.map_or(meta.time_ms, |age| now_ms.saturating_sub(age.as_millis() as u64));
+        let as_of_ms = older.as_ref().map_or(as_of_ms, Older::as_of_ms);
         let rules = self.caches().rules(&*handle.view, meta)?;
         let normaliser = normaliser_in_force(&rules, self.store().normalisers())?;
         let purpose = rules.resolve(lists::PURPOSE, call.context.purpose());
@@ -248,7 +275,8 @@ impl Api {
         let mut reading = Reading {
             handle,
             level: served(level),
-            may_be_old: agreement.is_none() && level == Level::Local,
+            may_be_old: older.is_some() || agreement.is_none() && level == Level::Local,
+            older: older.map(Box::new),
             viewer,
             sights,
             gates,
@@ -263,7 +291,12 @@ impl Api {
         };
         let scope = call.operation.gap_scope();
         reading.gaps = self.gaps(scope, &reading)?;
-        if reading.handle.without_quorum && scope != GapScope::None {
+        if reading.older.is_some() {
+            // A released program that reads this response takes it as incomplete.
+            reading.handle.without_quorum = true;
+            let reason = format!("the data is as of {}", iso_text(as_of_ms));
+            call.note_gap(Gap::new(Gap::OLDER_DATA, &self.store().node().name, &reason));
+        } else if reading.handle.without_quorum && scope != GapScope::None {
             call.note_gap(Gap::no_quorum(&self.store().node().name));
         }
         reading.gaps.iter().for_each(|it| call.note_gap(it.gap.clone()));
@@ -273,10 +306,11 @@ impl Api {
     /// The one-second promise, kept to the last step: however long the work and the audit record took, an answer from a
     /// state that may be older by now does not leave.
     pub(crate) fn check_leaves(&self, reading: &Reading) -> ApiResult<()> {
-        if reading.may_be_old {
-            return Ok(());
-        }
-        if !self.is_young(&reading.handle) {
+        let may_leave = match &reading.older {
+            Some(older) => self.host().clock.boot() <= older.expires_at,
+            None => reading.may_be_old || self.is_young(&reading.handle),
+        };
+        if !may_leave {
             let message = "the state became stale while the response was being prepared; retry";
             return Err(ApiError::new(ErrorCode::Behind, message));
         }
@@ -288,8 +322,14 @@ impl Api {
         &self,
         call: &Call,
         reading: &Reading,
-        disclosed: Vec<pb::AuditDisclosure>,
+        mut disclosed: Vec<pb::AuditDisclosure>,
     ) -> ApiResult<pb::AnswerContext> {
+        // The second check finds the search by this mark.
+        if let Some(older) = reading.older.as_ref().filter(|_| call.operation.is_one_of(&[&SEARCH, &SEARCH_BATCH])) {
+            metrics::counter!(metric::OLDER_SEARCHES).increment(1);
+            let alert_id = reading.rules.own_source().into();
+            disclosed.push(pb::AuditDisclosure { alert_id, version: older.at_ms, what: AUDIT_MARK.into() });
+        }
         // Counts and settings say nothing of an alert, and may take their time.
         let shows = call.is_partner() || !disclosed.is_empty();
         // Boxed, so that the future of a number search stays small.
@@ -316,8 +356,9 @@ impl Api {
         let revision = reading.handle.meta.revision;
         pb::AnswerContext {
             level: reading.level as i32,
-            staleness_bound: match reading.level {
-                pb::ReadLevel::Local => None,
+            staleness_bound: match (&reading.older, reading.level) {
+                (Some(older), _) => Some(duration(older.age)),
+                (_, pb::ReadLevel::Local) => None,
                 _ => reading.handle.age_at(self.host().clock.boot()).map(duration),
             },
             rules: Some(pb::RuleVersions {

@@ -17,7 +17,7 @@ use crate::{
     admission::Ticket,
     errors::{ApiError, ApiResult, ErrorCode},
     request::{
-        call::{Call, peer_of, run_of},
+        call::{Call, accepted_age, peer_of, run_of},
         context::PublicRequest,
         deadline,
         officer::Officer,
@@ -68,11 +68,11 @@ impl Api {
     ) -> Result<StreamCall, Status> {
         let deadline = deadline::of_stream(request.metadata());
         let (peer, officer, run) = (peer_of(&request)?, Officer::of(&request), run_of(&request)?);
-        let trace = TraceContext::from_metadata(request.metadata());
+        let (trace, accepts_age) = (TraceContext::from_metadata(request.metadata()), accepted_age(&request)?);
         let message = request.into_inner();
         let mut call =
             Call::enter_traced(self, operation, peer, officer, deadline::of_step(deadline), trace, message).await?;
-        call.run = run;
+        (call.run, call.accepts_age) = (run, accepts_age);
         let admitted = self.admission().count_caller(call.caller_key(), 1, self.now()).and_then(|()| {
             operation.stream_class().map(|class| self.admission().enter(class, call.account())).transpose()
         });

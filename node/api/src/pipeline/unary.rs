@@ -15,7 +15,9 @@ use alert_core::{
 };
 use alert_proto::{Gap, TraceContext};
 use alert_runtime::{
-    backend::{AdminBackend, AuditBackend, AuditSink, Deadline, ForwardedCaller, Store, gate::CallGate},
+    backend::{
+        AdminBackend, AuditBackend, AuditSink, Deadline, ForwardedCaller, Store, gate::CallGate, older::OlderStates,
+    },
     health::{Health, Phase},
     limits::ANSWER_MARGIN,
     seam::{Host, SourceConnector},
@@ -37,7 +39,7 @@ use crate::{
     errors::{ApiError, ApiResult, ErrorCode, grpc_name},
     live::Links,
     request::{
-        call::{Call, peer_of, run_of},
+        call::{Call, accepted_age, peer_of, run_of},
         context::PublicRequest,
         deadline, observe,
         officer::{Officer, OfficerPolicy},
@@ -117,6 +119,7 @@ struct Inner {
     maintenance: MaintenanceSlot,
     officer_policy: OnceLock<Arc<dyn OfficerPolicy>>,
     access: OnceLock<Arc<dyn AccessBackend>>,
+    older_states: OnceLock<Arc<dyn OlderStates>>,
     links_to_sources: Links,
     admission: Admission,
     reservations: Reservations,
@@ -157,6 +160,7 @@ impl Api {
             maintenance: MaintenanceSlot::new(),
             officer_policy: OnceLock::new(),
             access: OnceLock::new(),
+            older_states: OnceLock::new(),
             links_to_sources: Links::default(),
             admission,
             stopping: health.stopping(Phase::Calls),
@@ -224,6 +228,11 @@ impl Api {
     #[doc(hidden)]
     pub fn access(&self) -> &OnceLock<Arc<dyn AccessBackend>> {
         &self.inner.access
+    }
+
+    #[doc(hidden)]
+    pub fn older_states(&self) -> &OnceLock<Arc<dyn OlderStates>> {
+        &self.inner.older_states
     }
 
     /// Calls live sources through `connector` from now on. Until the first call, they are all unreachable.
@@ -308,10 +317,11 @@ impl Api {
         let operation = request.get_ref().operation();
         let started = Deadline::now();
         let deadline = deadline::of_call(request.metadata(), self.options().deadline_max);
-        let result = match peer_of(&request).and_then(|peer| Ok((peer, run_of(&request)?))) {
-            Ok((peer, run)) => {
+        let result = match peer_of(&request).and_then(|peer| Ok((peer, run_of(&request)?, accepted_age(&request)?))) {
+            Ok((peer, run, accepts_age)) => {
                 let trace = TraceContext::from_metadata(request.metadata());
-                let origin = Origin { trace, run, officer: Officer::of(&request), ..Origin::new(peer, deadline) };
+                let origin =
+                    Origin { trace, run, accepts_age, officer: Officer::of(&request), ..Origin::new(peer, deadline) };
                 self.unary_from(origin, request.into_inner()).await
             }
             Err(error) => Err(error.into()),
@@ -328,9 +338,9 @@ impl Api {
         mut message: Box<dyn AnyOperate>,
     ) -> Result<Expiring<AnyReply>, Status> {
         let operation = message.operation();
-        let Origin { peer, officer, deadline, trace, run, route, frame, quota_time } = origin;
+        let Origin { peer, officer, deadline, trace, run, accepts_age, route, frame, quota_time } = origin;
         let mut call = Call::enter_traced(self, operation, peer, officer, deadline, trace, &mut *message).await?;
-        (call.frame, call.run, call.quota_time) = (frame, run, quota_time);
+        (call.frame, call.run, call.accepts_age, call.quota_time) = (frame, run, accepts_age, quota_time);
         let span = if call.defers_span() { Span::none() } else { call.span() };
         async {
             // Where the call came from its caller is counted; there too a read is let in or refused before any work.
@@ -508,6 +518,7 @@ pub struct Origin {
     pub deadline: Deadline,
     pub trace: Option<TraceContext>,
     pub run: Option<alert_core::alert::AlertId>,
+    pub(crate) accepts_age: Option<Duration>,
     pub route: Route,
     /// Set for a read on a multiplexed stream.
     pub frame: Option<Arc<Frame>>,
@@ -519,7 +530,7 @@ impl Origin {
     /// A client's call without headers.
     pub fn new(peer: ForwardedCaller, deadline: Deadline) -> Self {
         let (officer, trace, run, frame, quota_time) = Default::default();
-        Self { peer, officer, deadline, trace, run, route: Route::FromClient, frame, quota_time }
+        Self { peer, officer, deadline, trace, run, accepts_age: None, route: Route::FromClient, frame, quota_time }
     }
 }
 

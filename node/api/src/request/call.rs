@@ -13,7 +13,7 @@ use alert_core::{
     pb::{CallContext, RunMetadata},
     state::command::RequestKey,
 };
-use alert_proto::{Gap, TraceContext};
+use alert_proto::{Gap, OlderData, TraceContext};
 use alert_runtime::{
     backend::{Deadline, ForwardedCaller},
     limits::ANSWER_STEP,
@@ -43,6 +43,16 @@ pub fn run_of<M>(request: &Request<M>) -> ApiResult<Option<AlertId>> {
     value.map(|it| it.to_str().ok().and_then(|it| it.parse().ok()).ok_or_else(malformed)).transpose()
 }
 
+/// The age of the oldest data that a request accepts.
+pub fn accepted_age<M>(request: &Request<M>) -> ApiResult<Option<Duration>> {
+    let Some(value) = request.metadata().get(OlderData::HEADER) else { return Ok(None) };
+    let age = value.to_str().ok().and_then(|it| it.parse().ok()).map(Duration::from_secs);
+    age.filter(|age| !age.is_zero() && *age <= OlderData::AGE_MAX).map(Some).ok_or_else(|| {
+        let message = format!("the header must be a number of seconds from 1 to {}", OlderData::AGE_MAX.as_secs());
+        ApiError::field(OlderData::HEADER, "MALFORMED", message)
+    })
+}
+
 /// A call that was let in: its role opens the operation and its context is complete.
 #[derive(Debug)]
 pub struct Call {
@@ -67,6 +77,8 @@ pub struct Call {
     pub trace: Trace,
     /// From the header `alertstore-run`.
     pub run: Option<AlertId>,
+    /// From the header `alertstore-accept-age`.
+    pub(crate) accepts_age: Option<Duration>,
     /// Set for a search on behalf of a partner's officer.
     pub scope: OnceLock<Box<alert_core::pb::CallerScope>>,
     /// Set once alerts are disclosed: the time since boot after which the response must not leave the node.
@@ -135,6 +147,7 @@ impl Call {
             quota_time: None,
             trace: Trace::default(),
             run: None,
+            accepts_age: None,
             officer: Officer::default(),
             access_revision: u64::MAX,
             gaps: Mutex::default(),
@@ -183,6 +196,7 @@ impl Call {
             scope: self.scope.clone(),
             trace: self.trace.clone(),
             run: self.run,
+            accepts_age: self.accepts_age,
             officer: self.officer.clone(),
             access_revision: self.access_revision,
             ..step

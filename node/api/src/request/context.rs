@@ -262,6 +262,11 @@ public_requests! {
     FinaliseUpgradeRequest;
     AcceptLossRequest;
     MayStopRequest;
+    MayStopTogetherRequest;
+    DemoteRequest;
+    ListSitesRequest;
+    PutMaxAgeRequest;
+    DrainSiteRequest;
     AccessReportRequest;
     RevokeCertificateRequest;
     ListRevocationsRequest;

@@ -215,6 +215,11 @@ operations! {
     LIST_EXPIRIES = "CallerService"/"ListExpiries", "list-expiries", BOUNDED, OPERATOR;
     GET_VERSIONS = "UpgradeService"/"GetVersions", "get-versions", BOUNDED, OPERATOR;
     MAY_STOP = "ShutdownService"/"MayStop", "may-stop", BOUNDED, OPERATOR;
+    LIST_SITES = "SiteService"/"List", "list-sites", LINEARIZABLE, SOURCE_READERS;
+    PUT_MAX_AGE = "SiteService"/"PutMaxAge", "put-max-age", Kind::Write, POLICY;
+    DRAIN_SITE = "SiteService"/"Drain", "drain-site", Kind::Write, OPERATOR;
+    MAY_STOP_TOGETHER = "SiteService"/"MayStopTogether", "may-stop-together", BOUNDED, OPERATOR;
+    DEMOTE = "SiteService"/"Demote", "demote", Kind::KeyedWrite, OPERATOR;
     ACCESS_REPORT = "AccessService"/"Report", "access-report", BOUNDED, OPERATOR;
     FINALISE_UPGRADE = "UpgradeService"/"FinaliseUpgrade", "finalise-upgrade", Kind::KeyedWrite, OPERATOR;
 }
@@ -231,6 +236,7 @@ impl Operation {
         }
         Err(refusal(match caller.role {
             Role::Node => "a node certificate is valid only on the Raft port; use a client certificate".into(),
+            Role::Operator if self.roles == [Role::Policy] => format!("'{}' needs the role policy", self.name),
             Role::Operator => {
                 "the operator role administers nodes and cannot read alerts; this call needs another role".into()
             }
@@ -277,6 +283,7 @@ impl Operation {
             &HITS_OF_UNDO,
             &WHO_AM_I,
             &LIST_CALLERS,
+            &LIST_SITES,
             &PREVIEW_CALLER,
             &GET_OFFICER_POLICY,
             &PREVIEW_OFFICER_POLICY,

@@ -47,7 +47,9 @@ impl TopologyService for Api {
             Ok(state) => topology.staleness = state.age_at(self.host().clock.boot()).map(duration),
             Err(error) => topology.serves_no_reads_because = error.to_string(),
         }
-        if self.health().has(Effect::SendAway) && topology.serves_no_reads_because.is_empty() {
+        if [Effect::SendAway, Effect::Unready].into_iter().all(|it| self.health().has(it))
+            && topology.serves_no_reads_because.is_empty()
+        {
             topology.serves_no_reads_because = "this node is not ready".into();
         }
         Ok(Response::new(topology))
@@ -78,6 +80,7 @@ admin_answers! {
     InitResponse StatusResponse JoinResponse MembershipResponse TransferLeaderResponse TriggerSnapshotResponse
     SetTimeResponse Versions FinaliseUpgradeResponse AcceptLossResponse RevokedCertificates MayStopResponse
     BeginBackupResponse AwaitBackupResponse ReadBackupResponse EndBackupResponse DiagnosticsResponse AccessReport
+    MayStopTogetherResponse
 }
 
 impl Api {

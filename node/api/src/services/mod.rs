@@ -17,6 +17,7 @@ mod recovery;
 pub(super) mod rules;
 pub(super) mod search;
 pub(super) mod search_batch;
+mod sites;
 pub(super) mod sources;
 pub(super) mod statistics;
 mod subject_access;

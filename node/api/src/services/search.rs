@@ -23,7 +23,7 @@ use alert_core::{
         {self},
     },
 };
-use alert_proto::Findings;
+use alert_proto::{Findings, OlderData};
 use prost::Message as _;
 use tonic::{Request, Streaming};
 
@@ -63,14 +63,12 @@ impl Operate for pb::SearchRequest {
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         check_size(call, self)?;
-        let reading = api.reading(call, self.read.as_ref()).await?;
-        if live::applies(call, &reading) {
-            // Boxed, so that the future of a search without live sources stays small.
-            return Box::pin(api.search_with_live_sources(call, self, reading)).await;
+        if call.accepts_age.is_some() {
+            let answer = |reading| api.answer_search(call, self, reading);
+            return Box::pin(api.fresh_or_older(call, self.read.as_ref(), answer)).await;
         }
-        let LocalResult { reading, sources, disclosed, warnings } = api.search_here(call, self, reading).await?;
-        let answer = api.disclose(call, &reading, disclosed).await?;
-        Ok(pb::SearchResponse { answer: Some(answer), sources, warnings })
+        let reading = api.reading(call, self.read.as_ref()).await?;
+        api.answer_search(call, self, reading).await
     }
 }
 
@@ -149,6 +147,21 @@ pub(crate) struct LocalResult {
 }
 
 impl Api {
+    async fn answer_search(
+        &self,
+        call: &Call,
+        request: &pb::SearchRequest,
+        reading: Reading,
+    ) -> ApiResult<pb::SearchResponse> {
+        if live::applies(call, &reading) {
+            // Boxed, so that the future of a search without live sources stays small.
+            return Box::pin(self.search_with_live_sources(call, request, reading)).await;
+        }
+        let LocalResult { reading, sources, disclosed, warnings } = self.search_here(call, request, reading).await?;
+        let answer = self.disclose(call, &reading, disclosed).await?;
+        Ok(pb::SearchResponse { answer: Some(answer), sources, warnings })
+    }
+
     /// Searches this store.
     pub(crate) async fn search_here(
         &self,
@@ -248,7 +261,7 @@ pub(crate) fn source_answers(
         status: status as i32,
         truncation: found.truncation,
         candidates,
-        reason: String::new(),
+        reason: if reading.older.is_some() { OlderData::REASON.into() } else { String::new() },
         coincidences: found.coincidences,
     };
     Ok([own].into_iter().chain(reading.gaps.iter().map(|gap| gap.to_source())).collect())

@@ -118,7 +118,20 @@ impl Message {
         }
         // An empty message costs an audit record too.
         self.api.hold_back(call, if in_all == 0 { 1 } else { call.counts_as }).await?;
+        if call.accepts_age.is_some() {
+            let answer = |reading| self.answer_from(call, reading, queries.clone());
+            return Box::pin(self.api.fresh_or_older(call, self.read.as_ref(), answer)).await;
+        }
         let reading = self.api.reading(call, self.read.as_ref()).await?;
+        self.answer_from(call, reading, queries).await
+    }
+
+    async fn answer_from(
+        &self,
+        call: &Call,
+        reading: Reading,
+        queries: Vec<pb::KeyedQuery>,
+    ) -> ApiResult<(pb::SearchBatchResponse, Vec<pb::KeyedQuery>)> {
         let (reading, slice) = match live::applies(call, &reading) {
             true => Box::pin(self.search_with_live_sources(call, reading, queries)).await?,
             false => self.search_here(call, reading, queries).await?,

@@ -80,7 +80,7 @@ struct Scratch {
     writes: Vec<Write>,
 }
 
-struct SeesAll<'a>(&'a dyn View);
+pub(super) struct SeesAll<'a>(pub &'a dyn View);
 
 impl LabelSource for SeesAll<'_> {
     fn label(&self, id: LabelId) -> Result<Arc<Label>, ViewError> {
@@ -159,26 +159,21 @@ impl Scratch {
         bytes *= distinct.len();
         for (encoded, (part, alert)) in distinct {
             let id = AlertId::from_bytes((self.parts.len() as u128).to_be_bytes());
-            let Header { label, priority, created_at_ms, .. } = header;
-            let input = IndexInput {
-                id,
-                partition: Partition::Open,
-                label,
-                priority,
-                created_at_ms,
-                normaliser,
-                alert: &alert,
-            };
-            index::derive(&input, &mut |family, key, value| self.writes.push((family, key, Some(value))));
-            self.writes.push((
-                Family::Alerts,
-                id.as_bytes().to_vec(),
-                Some(StoredAlert { header: header.clone(), alert: encoded }.encode()),
-            ));
+            let stored = StoredAlert { header: header.clone(), alert: encoded };
+            self.writes.extend(indexed(id, &stored, &alert, normaliser));
             self.parts.push(part);
         }
         Ok(bytes)
     }
+}
+
+/// The writes that make one record searchable in an empty state.
+pub(super) fn indexed(id: AlertId, stored: &StoredAlert, alert: &pb::Alert, normaliser: Normaliser) -> Vec<Write> {
+    let Header { label, priority, created_at_ms, .. } = stored.header;
+    let input = IndexInput { id, partition: Partition::Open, label, priority, created_at_ms, normaliser, alert };
+    let mut writes = vec![(Family::Alerts, id.as_bytes().to_vec(), Some(stored.encode()))];
+    index::derive(&input, &mut |family, key, value| writes.push((family, key, Some(value))));
+    writes
 }
 
 /// Searches the next few candidates, from the key `from`.
@@ -203,7 +198,7 @@ pub fn step(
     Ok(step)
 }
 
-fn current(view: &dyn View, id: AlertId) -> Result<StoredAlert, ViewError> {
+pub(super) fn current(view: &dyn View, id: AlertId) -> Result<StoredAlert, ViewError> {
     let absent = || ViewError(format!("the index refers to alert {id}, which does not exist"));
     Ok(StoredAlert::decode(&view.get(Family::Alerts, id.as_bytes())?.ok_or_else(absent)?)?)
 }

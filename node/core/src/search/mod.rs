@@ -27,6 +27,8 @@ pub mod mrz;
 pub mod names;
 pub mod normalise;
 pub mod query;
+#[doc(hidden)]
+pub mod recheck;
 mod run;
 pub mod score;
 mod session;

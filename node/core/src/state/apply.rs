@@ -136,6 +136,7 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         Command::Link { id, link } => links::link(step, id, &link),
         Command::Unlink { id } => links::unlink(step, id),
         Command::Exchange(command) => super::exchange::execute(step, *command),
+        Command::Site(command) => super::sites::execute(step, *command),
         Command::Due => due::earliest(step),
         Command::DueFirst { keys } => due::first(step, keys),
         Command::Audited { command, .. } | Command::InRun { command, .. } => execute(step, *command),

@@ -218,6 +218,8 @@ pub enum Command {
     PutCaller { name: String, caller: Option<Vec<u8>>, expected_version: u64 },
     /// Stores an encoded `pb::OfficerPolicy`, or removes it. Feature version 5.
     PutOfficerPolicy { policy: Option<Vec<u8>>, expected_version: u64 },
+    /// The settings of sites, and the checks of their searches. Feature version 5.
+    Site(Box<super::sites::SiteCommand>),
 }
 
 impl Command {

@@ -340,6 +340,10 @@ pub(super) const APPROVAL_RULE: &[u8] = b"approval rule";
 
 /// In `Rules`, before a name: its `pb::AddedCaller`.
 pub(super) const ADDED_CALLERS: &[u8] = b"added callers/";
+/// In `Rules`: `sites::Sites`.
+pub(super) const SITES: &[u8] = b"sites";
+/// In `Rules`: a list of `sites::Report`.
+pub(super) const UNCHECKED_SEARCHES: &[u8] = b"unchecked searches";
 /// In `Rules`: `pb::OfficerPolicy`; absent = none.
 pub(super) const OFFICER_POLICY: &[u8] = b"officer policy";
 /// In `Rules`: the number of changes of those two; absent = 0.

@@ -42,6 +42,8 @@ mod revocations;
 mod rules;
 pub mod runs;
 mod sharing;
+#[doc(hidden)]
+pub mod sites;
 mod stores;
 mod submitters;
 #[cfg(test)]
@@ -77,7 +79,7 @@ pub use hash_check::{Divergence, HashMark, read_divergence, read_hash_mark};
 pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser_in_force};
 pub use level::{
     AGREEMENT_DUTIES_LEVEL, APPROVAL_LEVEL, CALLERS_LEVEL, CLUSTER_QUOTA_LEVEL, COMMAND_LEVEL, EXCHANGE_LEVEL,
-    OUTBOX_LEVEL, OWNERS_RECORD_LEVEL, RESTRICTIONS_LEVEL, REVERT_LEVEL, RUNS_LEVEL, SOURCE_GAPS_LEVEL,
+    OUTBOX_LEVEL, OWNERS_RECORD_LEVEL, RESTRICTIONS_LEVEL, REVERT_LEVEL, RUNS_LEVEL, SITES_LEVEL, SOURCE_GAPS_LEVEL,
     SOURCE_RECORDS_LEVEL, read_command_level,
 };
 pub use loss::{Loss, has_changed_after, read_loss};

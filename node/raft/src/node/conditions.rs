@@ -2,8 +2,11 @@
 
 use std::time::Duration;
 
-use alert_core::{mutants::NamedMutant, state::read_loss};
-use alert_runtime::{backend::Store, health::Condition};
+use alert_core::{
+    mutants::NamedMutant,
+    state::{read_loss, sites::read_sites},
+};
+use alert_runtime::{backend::Store, health::Condition, limits::CUT_OFF_AFTER};
 use futures::FutureExt;
 use openraft::async_runtime::WatchReceiver;
 
@@ -11,8 +14,6 @@ use super::RaftNode;
 
 /// A clock that differs from this node's by this much fails its check.
 const SKEW_MAX_MS: u64 = 1000;
-/// A node whose state is this stale has served no search for a second. An election takes less.
-const CUT_OFF_AFTER: Duration = Duration::from_secs(2);
 
 impl RaftNode {
     /// `serves_without_quorum`: the policy lets a cut-off node answer some callers.
@@ -26,7 +27,13 @@ impl RaftNode {
         let configs = membership.membership().get_joint_config();
         let votes = configs.iter().all(|voters| voters.contains(&self.id()));
         let waits = !votes && self.hello().advertisements.own().is_some_and(|own| own.wants_vote);
-        let waits = waits && !NamedMutant::READY_BEFORE_VOTING.is_planted();
+        let is_demoted = || {
+            self.storage()
+                .state
+                .read()
+                .is_ok_and(|view| read_sites(&view).is_ok_and(|it| it.demoted.contains(&self.id())))
+        };
+        let waits = waits && !is_demoted() && !NamedMutant::READY_BEFORE_VOTING.is_planted();
         health.set(Condition::AwaitsPromotion, waits.then_some("this node was added as a voter, but does not vote"));
 
         let (leader, term) = (self.view().leader_id(), self.0.raft.metrics().borrow_watched().current_term);
@@ -55,8 +62,18 @@ impl RaftNode {
         );
         health.set(Condition::PossibleLoss, self.possible_loss());
         health.set(Condition::QuorumLacksSpace, self.disk_shortage());
+        let stall =
+            |time: Duration| format!("nothing has committed for {} s: no quorum receives entries", time.as_secs());
+        health.set(Condition::CommitsStalled, self.commits_stalled_for().map(stall));
+        let blocked =
+            Vec::from_iter(self.0.delivery.blocked().into_iter().map(|id| format!("node {id}"))).join(" and ");
+        let dropped = format!("they do not reach {blocked}, so this node should not lead; check the path's MTU");
+        health.set(Condition::LargeMessagesDropped, (!blocked.is_empty()).then_some(dropped));
 
-        let link = |id| (id, !peers.reachable(id), peers.last_fault(id));
+        let link = |id| match self.0.delivery.starves(id) {
+            true => (id, true, "it receives heartbeats, but no entries; the link may drop large packets".into()),
+            false => (id, !peers.reachable(id), peers.last_fault(id)),
+        };
         health.report_members(Condition::MemberUnreachable, self.other_members().into_iter().map(link).collect());
         let skew =
             |(id, ms): (u64, i64)| (id, ms.unsigned_abs() >= SKEW_MAX_MS, format!("{ms} ms ahead of this node's"));

@@ -109,6 +109,12 @@ impl RaftNode {
         self.newest()
     }
 
+    /// The newest state, if the node may serve it to a caller that accepts its age.
+    #[doc(hidden)]
+    pub fn unconfirmed(&self) -> Result<ReadHandle, ReadError> {
+        self.0.reads.unconfirmed()
+    }
+
     /// True while the node has no vote and no log.
     #[doc(hidden)]
     pub async fn is_empty(&self) -> bool {

@@ -29,6 +29,7 @@ use tokio::sync::watch;
 pub use self::start::StartError;
 use super::{
     Consensus,
+    delivery::Delivery,
     failure_detector::FailureDetector,
     leadership::ClusterView,
     membership::MembershipChanges,
@@ -55,6 +56,7 @@ pub(super) struct Inner {
     pub(super) cluster: Arc<ClusterView>,
     pub(super) peers: Peers,
     pub(super) detector: FailureDetector,
+    pub(super) delivery: Delivery,
     pub(super) pump: ReadPump,
     pub(super) reads: Reads,
     pub(super) proposer: Proposer,

@@ -130,6 +130,7 @@ impl RaftNode {
             health: health.clone(),
         };
         let network = Network::new(own_id, peers.clone(), clocks.clone(), snapshots);
+        let delivery = network.delivery.clone();
         let rounds = Arc::new(HeartbeatRounds::new(network.clone()));
         let raft = Consensus::new(own_id, config, network, storage.log.clone(), machine.clone()).await;
         let raft = raft.map_err(|error| StartError::Consensus(error.to_string()))?;
@@ -204,6 +205,7 @@ impl RaftNode {
             cluster: cluster.clone(),
             peers: peers.clone(),
             detector: FailureDetector::default(),
+            delivery: delivery.clone(),
             pump: pump.clone(),
             reads,
             proposer: proposer.clone(),
@@ -223,7 +225,9 @@ impl RaftNode {
         finishing("proposals").spawn(proposer.run(raft.clone(), stopping.clone()));
         finishing("member progress").spawn(node.clone().remember_progress(stopping.clone()));
         finishing("applied state").spawn(node.clone().publish(stopping));
-        task("failure detector").spawn(detector.run(cluster, raft.clone(), peers, timings));
+        task("failure detector").spawn(detector.run(cluster, raft.clone(), peers, delivery, timings));
+        task("delivery").repeat(&node, crate::delivery::Watch::default());
+        task("large messages").repeat(&node, crate::delivery::Probe);
         task("reconnected peers").spawn(reset_backoffs(raft, peers_up));
         task("snapshots").repeat(&(), policy);
         task("joint consensus").while_leading().repeat(&(), changes);

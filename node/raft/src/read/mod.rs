@@ -126,6 +126,15 @@ impl Reads {
         Ok(())
     }
 
+    /// The newest state, even if no quorum has confirmed it since the start.
+    pub(crate) fn unconfirmed(&self) -> Result<ReadHandle, ReadError> {
+        match self.health.refusal_of_older_data() {
+            Some(reason) => Err(ReadError::NotReady { reason }),
+            None if *self.installing.borrow() => Err(installing()),
+            None => self.newest(),
+        }
+    }
+
     /// How old the state may be; `None` = no quorum has proved anything of it.
     pub fn age(&self) -> Option<Duration> {
         Some(self.clock.boot().saturating_sub(self.proven_at()?))

@@ -29,6 +29,10 @@ impl Prober for RaftProber {
     fn probe(&self, patience: Duration) -> BoxFuture<'static, Result<u64, String>> {
         self.clone().follow_leader(patience).boxed()
     }
+
+    fn is_port(&self) -> bool {
+        self.peers.is_port_link(self.cluster.own_id())
+    }
 }
 
 impl RaftProber {

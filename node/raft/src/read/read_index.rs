@@ -24,7 +24,7 @@ use tokio::{
 use tokio_util::sync::CancellationToken;
 
 use super::freshness::{Proof, Proofs};
-use crate::options::ReadBounds;
+use crate::{options::ReadBounds, transport::ports};
 
 /// While every waiting reader is covered by a probe under way, another leaves after so many spacings: in case that one
 /// is lost.
@@ -34,6 +34,12 @@ const COVERED_SPACINGS: u32 = 10;
 pub trait Prober: Send + Sync + 'static {
     /// The index, or in words why there is none.
     fn probe(&self, patience: Duration) -> BoxFuture<'static, Result<u64, String>>;
+
+    /// True if requests cross a port's link.
+    #[doc(hidden)]
+    fn is_port(&self) -> bool {
+        false
+    }
 }
 
 /// What a reader waits for.
@@ -163,11 +169,14 @@ impl ReadPump {
         let mut covered = 0;
         loop {
             let now = Instant::now();
-            let next = self.next_probe_at(sent_at, covered, under_way.len());
+            let (is_port, in_flight) = (prober.is_port(), (under_way.len() + overdue.len()) as u32);
+            let least = if is_port && in_flight > 1 { ports::PROBE_SPACING * in_flight } else { Duration::ZERO };
+            let next = self.next_probe_at(sent_at, covered, under_way.len()).max(sent_at + least);
             if next <= now {
                 let probe = self.start_probe();
                 (sent_at, covered) = (now, probe.order);
                 let (patience, lifetime) = (self.overdue_after(), self.bounds.probe_lifetime);
+                let lifetime = lifetime * if is_port { ports::PATIENCE } else { 1 };
                 let mut request = prober.probe(lifetime);
                 under_way.push(async move {
                     match timeout(patience, &mut request).await {

@@ -23,7 +23,7 @@ use crate::{
     transport::{
         link::Progress,
         peers::{ConnectionKind, Peers},
-        wire,
+        ports, wire,
     },
 };
 
@@ -47,6 +47,11 @@ impl SnapshotSender {
     /// # Errors
     /// In words. Trying again goes on where this stopped.
     pub async fn send(&self, peers: &Peers, target: NodeId, vote: Vote, snapshot: Snapshot) -> Result<Vote, String> {
+        let no_progress = self.no_progress * if peers.is_port_link(target) { ports::PATIENCE } else { 1 };
+        Self { no_progress, ..self.clone() }.send_to(peers, target, vote, snapshot).await
+    }
+
+    async fn send_to(&self, peers: &Peers, target: NodeId, vote: Vote, snapshot: Snapshot) -> Result<Vote, String> {
         let connection = peers.connection(target, ConnectionKind::Snapshot, self.no_progress).await;
         let connection = connection.map_err(|error| error.to_string())?;
         let (mut client, progress) = (connection.client(), &connection.progress);

@@ -31,6 +31,7 @@ use super::{
     advertisements::Advertisements,
     clocks::VoterClocks,
     held::{HELD_HEADER, Held},
+    ports::PortLinks,
     wire::{self, WIRE_VERSION, WIRE_VERSION_MAX, common_version},
 };
 
@@ -108,6 +109,7 @@ pub struct Hello {
     /// Of commands, as this node's release knows them.
     command_level: u32,
     members: ArcSwap<BTreeMap<NodeId, Node>>,
+    pub(crate) port_links: PortLinks,
     /// Nodes that were members once, as far as this node has applied the log.
     removed: ArcSwap<BTreeSet<NodeId>>,
     clocks: Arc<VoterClocks>,
@@ -137,6 +139,7 @@ impl Hello {
             pristine: AtomicBool::new(false),
             command_level,
             members: ArcSwap::default(),
+            port_links: PortLinks::default(),
             removed: ArcSwap::default(),
             clocks,
             witness: OnceLock::new(),
@@ -179,6 +182,7 @@ impl Hello {
             self.pristine.store(false, Ordering::Relaxed);
         }
         self.members.store(Arc::new(members));
+        self.port_links.set_members(self.node_id, membership);
     }
 
     /// Whether this node's directory holds nothing of any cluster.

@@ -1,6 +1,13 @@
 //! Measures the link to one peer: its round trip, and whether a large message is still arriving.
 
-use std::{collections::VecDeque, convert::Infallible, future::pending, pin::pin, sync::Arc, time::Duration};
+use std::{
+    collections::{BTreeSet, VecDeque},
+    convert::Infallible,
+    future::pending,
+    pin::pin,
+    sync::Arc,
+    time::Duration,
+};
 
 use alert_core::pb::{self, peer_link_service_client::PeerLinkServiceClient};
 use parking_lot::Mutex;
@@ -10,11 +17,11 @@ use tonic::{Code, Streaming};
 
 use super::{channel::Channel, held::Held, wire};
 
-const PING_INTERVAL: Duration = Duration::from_millis(500);
+pub(super) const PING_INTERVAL: Duration = Duration::from_millis(500);
 /// The round trip is the median of this many pings, so that one hiccup changes nothing.
 const SAMPLES: usize = 3;
 /// Fewer bytes between two reports may be only keep-alives.
-const PROGRESS_BYTES_MIN: u64 = 1024;
+pub(crate) const PROGRESS_BYTES_MIN: u64 = 1024;
 
 /// The results of pinging one peer.
 #[derive(Debug, Clone, Copy)]
@@ -30,7 +37,40 @@ pub struct Measured {
     pub offer: Option<Offer>,
     #[doc(hidden)]
     pub wants_to_stop: bool,
+    /// It has searches of older data to check again.
+    #[doc(hidden)]
+    pub awaits_recheck: bool,
 }
+
+/// The members with which a node's link is broken.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[doc(hidden)]
+pub struct Links {
+    /// A connection is down, or pings get no answer.
+    pub disconnected: BTreeSet<u64>,
+    /// They got no entries when this node led, and no large message has reached them since.
+    pub starved: BTreeSet<u64>,
+}
+
+impl Links {
+    pub fn is_broken(&self, id: u64) -> bool {
+        self.disconnected.contains(&id) || self.starved.contains(&id)
+    }
+}
+
+/// A peer's latest answer to a ping.
+pub(super) struct Heard {
+    pub at: Instant,
+    pub measured: Measured,
+    /// `None` from a release before 0.5.0.
+    pub links: Option<Links>,
+}
+
+/// The header of a pong that carries [`Links`].
+pub(crate) const LINKS_HEADER: &str = "alertstore-links-bin";
+
+/// The header of a pong that carries `Measured::awaits_recheck`.
+pub(crate) const RECHECK_HEADER: &str = "alertstore-recheck-bin";
 
 /// The header of a pong that carries an [`Offer`].
 pub(crate) const OFFER_HEADER: &str = "alertstore-offer-bin";
@@ -58,7 +98,7 @@ pub struct Offer {
     pub latency: Option<Duration>,
 }
 
-pub(super) async fn ping_once(client: &mut PeerLinkServiceClient<Channel>) -> Option<(pb::PeerPong, Measured)> {
+pub(super) async fn ping_once(client: &mut PeerLinkServiceClient<Channel>) -> Option<(pb::PeerPong, Heard)> {
     let sent_at = Instant::now();
     let (headers, pong, _) = match client.ping(pb::PeerPing {}).await {
         Ok(pong) => pong.into_parts(),
@@ -72,26 +112,29 @@ pub(super) async fn ping_once(client: &mut PeerLinkServiceClient<Channel>) -> Op
         condition: pong.condition,
         offer: wire::header(&headers, OFFER_HEADER),
         wants_to_stop: wire::header(&headers, STOP_HEADER) == Some(true),
+        awaits_recheck: wire::header(&headers, RECHECK_HEADER) == Some(true),
     };
-    Some((pong, measured))
+    Some((pong, Heard { at: Instant::now(), measured, links: wire::header(&headers, LINKS_HEADER) }))
 }
 
-/// Pings the peer until dropped, and publishes the results in `measured` and `held`.
+/// Pings the peer until dropped, and publishes the results in `heard` and `held`.
 pub(super) async fn ping(
     mut client: PeerLinkServiceClient<Channel>,
-    measured: &Mutex<Option<Measured>>,
+    heard: &Mutex<Option<Heard>>,
     held: &Held,
+    interval: Duration,
 ) -> Infallible {
     let mut samples = VecDeque::new();
     loop {
         let answer = ping_once(&mut client).await;
-        *measured.lock() = answer.map(|(pong, now)| {
+        *heard.lock() = answer.map(|(pong, mut now)| {
             held.merge(pong.held);
-            samples.push_front(now.round_trip);
+            samples.push_front(now.measured.round_trip);
             samples.truncate(SAMPLES);
-            Measured { round_trip: median(&samples), ..now }
+            now.measured.round_trip = median(&samples);
+            now
         });
-        sleep(PING_INTERVAL).await;
+        sleep(interval).await;
     }
 }
 
@@ -139,13 +182,17 @@ impl Progress {
         }
     }
 
-    /// Counts the bytes that the peer receives as progress, until dropped.
-    pub(super) async fn follow(&self, reports: Reports) -> Infallible {
+    /// Counts the bytes that the peer receives as progress, until dropped. `arrived_at` gets the time of the latest.
+    pub(super) async fn follow(&self, reports: Reports, arrived_at: &Mutex<Option<Instant>>) -> Infallible {
         if let Some(mut reports) = reports {
             let mut before = 0;
             while let Ok(Some(pb::PeerReceived { bytes })) = reports.message().await {
                 if bytes.saturating_sub(before) >= PROGRESS_BYTES_MIN {
                     self.note();
+                    // The first report includes the handshake.
+                    if before > 0 {
+                        *arrived_at.lock() = Some(Instant::now());
+                    }
                 }
                 before = bytes;
             }

@@ -8,5 +8,6 @@ pub mod handshake;
 pub mod held;
 pub mod link;
 pub mod peers;
+pub(crate) mod ports;
 pub mod visit;
 pub mod wire;

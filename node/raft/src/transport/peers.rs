@@ -17,7 +17,7 @@ use alert_runtime::{
 };
 use alert_storage::types::{Node, NodeId};
 use arc_swap::ArcSwap;
-use futures::{StreamExt, future::OptionFuture, stream::FuturesUnordered};
+use futures::{FutureExt, StreamExt, future::OptionFuture, stream::FuturesUnordered};
 use http::Uri;
 use thiserror::Error;
 use tokio::{
@@ -31,8 +31,9 @@ use super::{
     channel::Channel,
     handshake::Hello,
     link::{
-        Measured, Progress, Reports, {self},
+        Heard, Links, Measured, Progress, Reports, {self},
     },
+    ports,
     wire::FEATURE_VERSION_HEADER,
 };
 use crate::{
@@ -95,11 +96,20 @@ impl Connection {
     }
 
     /// Measures the link until the connection ends.
-    async fn run(&self, kind: ConnectionKind, reports: Reports, state: &PeerState, hello: &Hello) {
+    async fn run(
+        &self,
+        kind: ConnectionKind,
+        reports: Reports,
+        state: &PeerState,
+        hello: &Hello,
+        ping_interval: Duration,
+    ) {
         let measuring = async {
             match kind {
-                ConnectionKind::Control => link::ping(self.link_client(), &state.measured, &hello.held).await,
-                _ => self.progress.follow(reports).await,
+                ConnectionKind::Control => {
+                    link::ping(self.link_client(), &state.heard, &hello.held, ping_interval).await
+                }
+                _ => self.progress.follow(reports, &state.bytes_arrived_at).await,
             }
         };
         tokio::select! {
@@ -122,7 +132,11 @@ struct PeerState {
     node: ArcSwap<Node>,
     last_contact: Mutex<Option<Instant>>,
     last_fault: Mutex<String>,
-    measured: parking_lot::Mutex<Option<Measured>>,
+    heard: parking_lot::Mutex<Option<Heard>>,
+    /// When the peer last reported that entries or a snapshot arrive.
+    bytes_arrived_at: parking_lot::Mutex<Option<Instant>>,
+    /// On a port's link, the other connections wait for the control connection, and then for this.
+    may_dial: tokio::sync::Mutex<()>,
 }
 
 struct Peer {
@@ -256,17 +270,49 @@ impl Peers {
 
     /// The latest measurements of a connected peer.
     pub fn measured(&self, node_id: NodeId) -> Option<Measured> {
-        self.peer(node_id).ok()?.state.measured.lock().filter(|_| self.reachable(node_id))
+        let measured = self.peer(node_id).ok()?.state.heard.lock().as_ref().map(|it| it.measured);
+        measured.filter(|_| self.reachable(node_id))
+    }
+
+    /// The broken links that a peer has reported.
+    #[doc(hidden)]
+    pub fn links_of(&self, node_id: NodeId) -> Option<Links> {
+        self.peer(node_id).ok()?.state.heard.lock().as_ref()?.links.clone()
+    }
+
+    /// True if this node or the peer is a port.
+    #[doc(hidden)]
+    pub fn is_port_link(&self, node_id: NodeId) -> bool {
+        self.0.hello.port_links.has(node_id)
+    }
+
+    /// The timings of the link with a peer.
+    pub(crate) fn timings(&self, node_id: NodeId) -> Timings {
+        self.0.timings(node_id)
+    }
+
+    /// True if entries could flow to a peer, and it answers pings or receives entries.
+    pub(crate) fn is_linked(&self, node_id: NodeId) -> bool {
+        let Ok(peer) = self.peer(node_id) else { return false };
+        let heard_at = peer.state.heard.lock().as_ref().map(|it| it.at);
+        let limit = self.0.timings.no_progress + self.round_trip(node_id) + self.0.ping_interval(node_id);
+        [ConnectionKind::Control, ConnectionKind::Append].iter().all(|kind| peer.connections[kind].borrow().is_some())
+            && (heard_at.is_some_and(|at| at.elapsed() < limit) || self.bytes_arrived_within(node_id, limit))
+    }
+
+    pub(crate) fn bytes_arrived_within(&self, node_id: NodeId, time: Duration) -> bool {
+        self.peer(node_id).is_ok_and(|peer| peer.state.bytes_arrived_at.lock().is_some_and(|at| at.elapsed() < time))
     }
 
     /// Pings a peer now, which updates what it reports; `None` if it does not answer within `limit`.
     pub(crate) async fn ping(&self, node_id: NodeId, limit: Duration) -> Option<PeerPong> {
         let connection = self.connection(node_id, ConnectionKind::Control, Duration::ZERO).await.ok()?;
-        let (pong, now) = timeout(limit, link::ping_once(&mut connection.link_client())).await.ok()??;
+        let (pong, mut now) = timeout(limit, link::ping_once(&mut connection.link_client())).await.ok()??;
         self.note_contact(node_id);
         let peer = self.peer(node_id).ok()?;
-        let mut measured = peer.state.measured.lock();
-        *measured = Some(Measured { round_trip: measured.unwrap_or(now).round_trip, ..now });
+        let mut heard = peer.state.heard.lock();
+        now.measured.round_trip = heard.as_ref().unwrap_or(&now).measured.round_trip;
+        *heard = Some(now);
         Some(pong)
     }
 
@@ -277,7 +323,7 @@ impl Peers {
 
     /// How long any call to this peer waits for its reply.
     pub fn reply_timeout(&self, node_id: NodeId) -> Duration {
-        self.0.timings.no_progress + self.round_trip(node_id)
+        self.timings(node_id).no_progress + self.round_trip(node_id)
     }
 
     /// The round trip in which this node reaches a majority of `voters`; `None` if it reaches none.
@@ -312,24 +358,33 @@ impl Peers {
 }
 
 impl Inner {
+    fn timings(&self, node_id: NodeId) -> Timings {
+        self.hello.port_links.timings(node_id, self.timings)
+    }
+
+    fn ping_interval(&self, node_id: NodeId) -> Duration {
+        link::PING_INTERVAL * if self.hello.port_links.has(node_id) { ports::PATIENCE } else { 1 }
+    }
+
     fn start(self: &Arc<Self>, node_id: NodeId, node: &Node) -> Arc<Peer> {
         let state = Arc::new(PeerState {
             node: ArcSwap::from_pointee(node.clone()),
             last_contact: Mutex::default(),
             last_fault: Mutex::default(),
-            measured: Default::default(),
+            heard: Default::default(),
+            bytes_arrived_at: Default::default(),
+            may_dial: Default::default(),
         });
-        let mut connections = BTreeMap::new();
+        let senders = ConnectionKind::ALL.map(|kind| (kind, watch::Sender::new(None)));
+        let connections = BTreeMap::from_iter(senders.iter().map(|(kind, up)| (*kind, up.subscribe())));
         let mut tasks = Vec::new();
-        for kind in ConnectionKind::ALL {
-            let (up, receiver) = watch::channel(None);
-            connections.insert(kind, receiver);
-            let (inner, state) = (self.clone(), state.clone());
+        for (kind, up) in senders {
+            let (inner, state, control) = (self.clone(), state.clone(), connections[&ConnectionKind::Control].clone());
             tasks.push(
                 self.hello
                     .health
                     .task("peer connection", Phase::Exit)
-                    .spawn(async move { inner.keep_up(node_id, kind, &state, &up).await }),
+                    .spawn(async move { inner.keep_up(node_id, kind, &state, &up, control).await }),
             );
         }
         Arc::new(Peer { state, connections, tasks })
@@ -342,18 +397,29 @@ impl Inner {
         kind: ConnectionKind,
         state: &PeerState,
         up: &watch::Sender<Option<Connection>>,
+        mut control: watch::Receiver<Option<Connection>>,
     ) {
         let mut pause = DIAL_PAUSE.0;
         let (mut failures, mut last_address) = (0, String::new());
         let mut attempts = FuturesUnordered::new();
         loop {
+            let is_of_port = self.hello.port_links.has(node_id);
+            let mut turn = None;
+            if is_of_port && kind != ConnectionKind::Control {
+                tokio::select! {
+                    _ = control.wait_for(Option::is_some).map(drop) => turn = Some(state.may_dial.lock().await),
+                    () = self.hello.port_links.until_not(node_id) => continue,
+                }
+            }
+            let timings = self.timings(node_id);
             // The membership in effect knows the newest address and incarnation.
             let mut node = self.hello.member(node_id).unwrap_or_else(|| (**state.node.load()).clone());
             node.raft_address = self.hello.advertisements.raft_address(node_id, &node, failures);
             // A slow attempt goes on beside the next one, because over a long link every attempt is slow.
-            attempts.push(timeout(self.timings.connect_max(), self.connect(node_id, kind, node.clone())));
+            attempts.push(timeout(timings.connect_max(), self.connect(node_id, kind, node.clone())));
             let mut finished = attempts.by_ref().filter_map(|attempt| ready(attempt.ok()));
-            let outcome = timeout(self.timings.connect, finished.next()).await.ok().flatten();
+            let outcome = timeout(timings.connect, finished.next()).await.ok().flatten();
+            drop(turn);
             let is_slow = outcome.is_none();
             match outcome.unwrap_or_else(|| Err(timed_out(&node.raft_address))) {
                 Ok((connection, driver, reports)) => {
@@ -362,18 +428,29 @@ impl Inner {
                     *state.last_contact.lock().expect("held for this line only") = Some(Instant::now());
                     state.last_fault.lock().expect("held for this line only").clear();
                     tracing::debug!(node_id, ?kind, address = node.raft_address, "connected to a peer");
-                    up.send_replace(Some(connection.clone()));
+                    if let Some(Connection { append: Some(replaced), .. }) = up.send_replace(Some(connection.clone())) {
+                        replaced.give_up();
+                    }
                     if kind == ConnectionKind::Append {
                         // Nobody listens any more when the node stops.
                         let _ = self.came_up.send(node_id);
                     }
-                    connection.run(kind, reports, state, &self.hello).await;
+                    tokio::select! {
+                        biased;
+                        () = connection.run(kind, reports, state, &self.hello, self.ping_interval(node_id)) => {}
+                        // A voter needs a voter's timeouts. This connection serves until its successor is there.
+                        () = self.hello.port_links.until_not(node_id), if is_of_port => {
+                            driver.detach();
+                            continue;
+                        }
+                    }
                     up.send_replace(None);
                     drop(driver);
                     tracing::info!(node_id, ?kind, "lost the connection to a peer");
                 }
                 Err(reason) => {
                     failures += 1;
+                    up.send_if_modified(|replaced| replaced.take().is_some());
                     let mut last = state.last_fault.lock().expect("held for these lines only");
                     // Two addresses that fail in turn are logged once each.
                     if *last != reason && (failures <= 2 || node.raft_address == last_address) {
@@ -397,8 +474,9 @@ impl Inner {
         node: Node,
     ) -> Result<(Connection, DriverGuard, Reports), String> {
         let (mut connection, driver, _) = self.dial(node_id, node.raft_address.clone(), &node.incarnation).await?;
-        let append = (kind == ConnectionKind::Append)
-            .then(|| AppendLink::open(connection.client(), connection.progress.clone(), self.timings.no_progress));
+        let append = (kind == ConnectionKind::Append).then(|| {
+            AppendLink::open(connection.client(), connection.progress.clone(), self.timings(node_id).no_progress)
+        });
         let reports = matches!(kind, ConnectionKind::Append | ConnectionKind::Snapshot)
             .then(|| link::request_reports(connection.link_client()));
         let (append, reports) = tokio::join!(OptionFuture::from(append), OptionFuture::from(reports));
@@ -418,9 +496,10 @@ impl Inner {
             .connect(PeerTarget { node_id, address: address.clone() })
             .await
             .map_err(|error| format!("{address}: {error}"))?;
-        let (channel, driver) =
-            Channel::open(stream, self.timings.no_progress).await.map_err(|error| format!("{address}: {error}"))?;
-        let driver = DriverGuard(driver);
+        let (channel, driver) = Channel::open(stream, self.timings(node_id).no_progress)
+            .await
+            .map_err(|error| format!("{address}: {error}"))?;
+        let driver = DriverGuard(Some(driver));
         let origin: Uri = format!("http://node-{node_id}").parse().expect("a name with a number is a URI");
         let said = self.hello.say(node_id, incarnation);
         let mut request = tonic::Request::new(said.clone());
@@ -451,10 +530,17 @@ fn timed_out(address: &str) -> String {
 }
 
 /// Ends a connection's driver when the connection is given up.
-struct DriverGuard(tokio::task::AbortHandle);
+struct DriverGuard(Option<tokio::task::AbortHandle>);
+
+impl DriverGuard {
+    /// The connection then ends with its last call.
+    fn detach(mut self) {
+        self.0 = None;
+    }
+}
 
 impl Drop for DriverGuard {
     fn drop(&mut self) {
-        self.0.abort();
+        self.0.iter().for_each(|driver| driver.abort());
     }
 }

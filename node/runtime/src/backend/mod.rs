@@ -6,6 +6,8 @@
 pub mod gate;
 #[doc(hidden)]
 pub mod members;
+#[doc(hidden)]
+pub mod older;
 mod record;
 
 use std::{sync::Arc, time::Duration};
@@ -501,6 +503,17 @@ pub trait AdminBackend: Send + Sync + 'static {
     fn versions(&self) -> Result<pb::Versions, AdminError>;
     /// Says whether the quorum can spare a node, or (0) this one.
     fn may_stop(&self, node_id: u64) -> BoxFuture<'_, Result<pb::MayStopResponse, AdminError>> {
+        Box::pin(async move { Err(AdminError::UnknownNode(node_id)) })
+    }
+    /// Says whether the quorum can spare these sites and nodes at once.
+    fn may_stop_together(
+        &self,
+        _asked: pb::MayStopTogetherRequest,
+    ) -> BoxFuture<'_, Result<pb::MayStopTogetherResponse, AdminError>> {
+        Box::pin(async { Err(AdminError::Refused("this node knows no sites".into())) })
+    }
+    /// Makes a voter a read replica.
+    fn demote(&self, node_id: u64, _deadline: Deadline) -> BoxFuture<'_, Result<pb::MembershipResponse, AdminError>> {
         Box::pin(async move { Err(AdminError::UnknownNode(node_id)) })
     }
     /// Enables the feature version of this release, even if nodes hold it.

@@ -10,7 +10,7 @@ mod table;
 #[cfg(test)]
 mod tests;
 
-pub use registry::{Health, check_lines};
+pub use registry::{Health, Readiness, check_lines};
 #[doc(hidden)]
 pub use supervisor::{Duty, Phase, Round};
 pub use table::{Condition, Effect};

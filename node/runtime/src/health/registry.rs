@@ -4,7 +4,7 @@ use std::{
     collections::BTreeMap,
     sync::{
         Arc,
-        atomic::{AtomicU64, Ordering},
+        atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering},
     },
     time::Duration,
 };
@@ -18,6 +18,27 @@ use super::{Condition, Effect, supervisor::Supervisor};
 /// A load balancer that checks less often would not notice a drain in time.
 const POLL_GAP_MAX: Duration = Duration::from_millis(2500);
 
+/// Which searches a node can answer. Later is better.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[doc(hidden)]
+pub enum Readiness {
+    #[default]
+    Unable,
+    /// Only those that may have older data.
+    Stale,
+    Fresh,
+}
+
+impl Readiness {
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Unable => "unable",
+            Self::Stale => "stale",
+            Self::Fresh => "fresh",
+        }
+    }
+}
+
 /// The conditions and tasks of one node. Clones share them.
 #[derive(Debug, Clone, Default)]
 pub struct Health(pub(super) Arc<Shared>);
@@ -27,6 +48,10 @@ pub(super) struct Shared {
     findings: Mutex<Findings>,
     /// One bit for each raised condition.
     raised: [AtomicU64; 2],
+    /// One bit for each of their effects.
+    effects: AtomicU32,
+    may_serve_stale: AtomicBool,
+    readiness: watch::Sender<Readiness>,
     changes: watch::Sender<u128>,
     is_ready: watch::Sender<bool>,
     sends_away_since: watch::Sender<Option<Instant>>,
@@ -118,7 +143,7 @@ impl Health {
 
     /// True while a condition with this effect is raised.
     pub fn has(&self, effect: Effect) -> bool {
-        self.raised() & effect.mask() != 0
+        self.0.effects.load(Ordering::Acquire) & 1 << effect as u32 != 0
     }
 
     /// True while this condition is raised.
@@ -139,7 +164,17 @@ impl Health {
     /// Why the node refuses calls, in words that any caller may see.
     #[doc(hidden)]
     pub fn refusal(&self) -> Option<String> {
-        self.first(Effect::RefuseCalls.mask()).map(|(condition, reason)| match condition {
+        self.refusal_among(u128::MAX)
+    }
+
+    /// The same for a search of older data. A later history in the backup store would not change this node's past.
+    #[doc(hidden)]
+    pub fn refusal_of_older_data(&self) -> Option<String> {
+        self.refusal_among(!Condition::STALE_ONLY)
+    }
+
+    fn refusal_among(&self, conditions: u128) -> Option<String> {
+        self.first(Effect::RefuseCalls.mask() & conditions).map(|(condition, reason)| match condition {
             Condition::StateDamaged => "its state is damaged".into(),
             Condition::UnknownDisk => "its disk was wiped or replaced".into(),
             _ => reason,
@@ -180,6 +215,17 @@ impl Health {
         self.0.is_ready.subscribe()
     }
 
+    /// Says whether a policy lets this node answer searches from the state that it has.
+    #[doc(hidden)]
+    pub fn set_may_serve_stale(&self, may: bool) {
+        self.change(|_| self.0.may_serve_stale.store(may, Ordering::Relaxed));
+    }
+
+    #[doc(hidden)]
+    pub fn readiness(&self) -> watch::Receiver<Readiness> {
+        self.0.readiness.subscribe()
+    }
+
     /// Waits until callers are sent away, and returns since when they are.
     #[doc(hidden)]
     pub fn sends_away(&self) -> impl Future<Output = Instant> + use<> {
@@ -213,6 +259,7 @@ impl Health {
         if self.raised() != raised {
             self.0.raised[0].store(raised as u64, Ordering::Release);
             self.0.raised[1].store((raised >> u64::BITS) as u64, Ordering::Release);
+            self.0.effects.store(Effect::bits_of(raised), Ordering::Release);
             self.0.changes.send_replace(raised);
             let now = self.has(Effect::SendAway).then(Instant::now);
             if self.0.sends_away_since.borrow().is_some() != now.is_some() {
@@ -221,6 +268,15 @@ impl Health {
         }
         let is_ready = !all.is_empty() && !self.has(Effect::Unready);
         self.0.is_ready.send_if_modified(|before| std::mem::replace(before, is_ready) != is_ready);
+        let is_only_stale = raised & Effect::Unready.mask() & !Condition::STALE_ONLY == 0;
+        let readiness = if is_ready && raised & Condition::Stale.bit() == 0 {
+            Readiness::Fresh
+        } else if is_only_stale && self.0.may_serve_stale.load(Ordering::Relaxed) {
+            Readiness::Stale
+        } else {
+            Readiness::Unable
+        };
+        self.0.readiness.send_if_modified(|before| std::mem::replace(before, readiness) != readiness);
         result
     }
 }

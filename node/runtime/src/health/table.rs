@@ -156,24 +156,34 @@ conditions! {
     ExpiresSoon: "expiry", Warn;
     DeltaCrls: "trust", Warn;
     CallersOutOfBounds: "added callers", Warn;
+    /// On the leader: entries wait, and no quorum receives them.
+    CommitsStalled: "commits";
+    /// The node is cut off, and a policy lets it answer some searches. A balancer should prefer a fresh node.
+    Stale: "older data", Warn, SendAway;
+    SiteDrained: "drain", Warn, AvoidLeading;
+    RecheckPending: "recheck", Warn;
+    SearchesUnchecked: "unchecked searches", Warn;
+    LargeMessagesDropped: "large messages", Warn;
 }
 
-const _: () = {
-    assert!(Condition::ALL.len() <= u128::BITS as usize, "the raised conditions fit two atomic words");
-    let mut effect = Effect::Warn as usize + 1;
-    while effect < MASKS.len() {
-        assert!(MASKS[effect] >> u64::BITS == 0, "the conditions with an effect share the first word");
-        effect += 1;
-    }
-};
+const _: () = assert!(Condition::ALL.len() <= u128::BITS as usize, "the raised conditions fit two atomic words");
 
 impl Condition {
     pub(super) const fn bit(self) -> u128 {
         1 << self as u32
     }
+
+    /// The causes of unreadiness that leave a node able to serve older data.
+    pub(super) const STALE_ONLY: u128 =
+        Self::NoLeader.bit() | Self::CutOff.bit() | Self::NoReads.bit() | Self::StoreUnchecked.bit();
 }
 
 impl Effect {
+    /// One bit for each effect of the `raised` conditions.
+    pub(super) fn bits_of(raised: u128) -> u32 {
+        (0..).zip(MASKS).fold(0, |bits, (effect, mask)| bits | u32::from(raised & mask != 0) << effect)
+    }
+
     pub(super) const fn mask(self) -> u128 {
         MASKS[self as usize]
     }

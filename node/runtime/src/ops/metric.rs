@@ -182,6 +182,12 @@ metrics! {
     AUDIT_SYNCS: counter = "alertstore_audit_syncs_total";
     /// 1 while /readyz reports ready.
     READY: gauge = "alertstore_ready";
+    /// 2 = the node serves fresh data, 1 = only older data, 0 = no searches.
+    READINESS: gauge = "alertstore_readiness";
+    /// Search requests that were answered from older data. A message of a batch counts once.
+    OLDER_SEARCHES: counter = "alertstore_older_searches_total";
+    /// Searches of older data that were checked again, by result ("clear", "missed", "withdrawn", "unchecked").
+    RECHECKS: counter = "alertstore_rechecks_total";
     /// 1 if this node has no vote, or if the other ready voters are a quorum.
     MAY_STOP: gauge = "alertstore_may_stop";
     /// Voters in the membership.

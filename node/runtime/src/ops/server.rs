@@ -16,7 +16,7 @@ use metrics_exporter_prometheus::{Matcher, PrometheusBuilder, PrometheusHandle};
 use tokio::{net::TcpListener, sync::Semaphore};
 
 use super::{Health, metric};
-use crate::health::Phase;
+use crate::health::{Phase, Readiness};
 
 /// Latencies with this suffix are exported as histograms, and the others as summaries.
 const HISTOGRAM_SUFFIX: &str = "_duration_seconds";
@@ -90,15 +90,12 @@ impl OpsServer {
 }
 
 fn respond(request: &Request<Incoming>, health: &Health, metrics: &PrometheusHandle) -> Response<String> {
+    let readiness = *health.readiness().borrow();
     let (status, body) = match (request.method(), request.uri().path()) {
         (&Method::GET | &Method::HEAD, "/livez") => checks(health.live()),
-        (&Method::GET | &Method::HEAD, "/readyz") => match checks(health.ready()) {
-            // HAProxy keeps a server's connections after a 404, and can close them after any other failure.
-            (StatusCode::SERVICE_UNAVAILABLE, body) if request.uri().query() == Some("unready=404") => {
-                (StatusCode::NOT_FOUND, body)
-            }
-            response => response,
-        },
+        (&Method::GET | &Method::HEAD, "/readyz") => {
+            ready(health, readiness, request.uri().query().unwrap_or_default())
+        }
         (&Method::GET, "/metrics") => (StatusCode::OK, metrics.render()),
         (&Method::GET, _) => (StatusCode::NOT_FOUND, "not found; use /livez, /readyz or /metrics\n".into()),
         _ => (StatusCode::METHOD_NOT_ALLOWED, "GET only\n".into()),
@@ -107,7 +104,21 @@ fn respond(request: &Request<Incoming>, health: &Health, metrics: &PrometheusHan
     *response.status_mut() = status;
     let text = header::HeaderValue::from_static("text/plain; charset=utf-8");
     response.headers_mut().insert(header::CONTENT_TYPE, text);
+    response.headers_mut().insert("alertstore-readiness", header::HeaderValue::from_static(readiness.name()));
     response
+}
+
+fn ready(health: &Health, readiness: Readiness, query: &str) -> (StatusCode, String) {
+    let (is_ready, all) = health.ready();
+    let passes = match query.split('&').find_map(|pair| pair.strip_prefix("accept=")) {
+        None => is_ready,
+        Some("fresh") => readiness == Readiness::Fresh,
+        Some("stale") => readiness >= Readiness::Stale,
+        Some(_) => return (StatusCode::BAD_REQUEST, "accept must be 'fresh' or 'stale'\n".into()),
+    };
+    let (status, body) = checks((passes, all));
+    // HAProxy keeps a server's connections after a 404, and can close them after any other failure.
+    (if !passes && query.split('&').any(|pair| pair == "unready=404") { StatusCode::NOT_FOUND } else { status }, body)
 }
 
 fn checks((ok, checks): (bool, Vec<alert_core::pb::Check>)) -> (StatusCode, String) {

@@ -159,7 +159,7 @@ pub async fn restore_as(
             .extend(used.into_iter().filter(|(id, _)| was_member(id) || !backup.used_nodes.contains_key(id)));
         dropped.left_behind.store(&state, fork.at_ms).map_err(BackupError::LaterLog)?;
     }
-    fork.unconfirm_sources(&state)?;
+    fork.note_doubts(&state)?;
     let alerts = state.read()?.meta().alerts();
     // It makes all of this durable, and is what the next nodes join by.
     checkpoints.build().await?;

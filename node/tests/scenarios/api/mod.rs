@@ -7,6 +7,8 @@ mod cluster;
 mod conditions;
 mod copies;
 mod levels;
+mod older;
 mod promise;
+mod sites;
 
 use alert_test_support::requests::*;

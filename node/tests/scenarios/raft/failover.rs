@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use alert_node::{
     backend::{AdminBackend, Level},
+    health::Condition,
     limits::WORK_STALENESS_MAX,
     seam::Lane,
     storage::types::NodeId,
@@ -95,6 +96,8 @@ async fn a_slow_fsync_of_a_vote_starts_no_second_campaign() {
 async fn followers_that_lose_the_leader_at_different_times_elect_nobody() {
     let world = World::of(3).await;
     let before = terms(&world).await;
+    // They may campaign, but the leader does not transfer to them for their better links.
+    [2, 3].into_iter().for_each(|id| _ = world.health(id).raise(Condition::FilesExhausted, "a test"));
     for follower in [2, 3, 2] {
         world.pipes.cut(1, follower);
         sleep(Duration::from_secs(3)).await;

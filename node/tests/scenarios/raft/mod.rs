@@ -9,6 +9,7 @@ mod forks;
 mod formation;
 mod integrity;
 mod leaders;
+mod links;
 mod network;
 mod normaliser;
 mod persons;

@@ -94,6 +94,11 @@ impl Pipes {
         }
     }
 
+    /// Limits the size of the packets in one direction of a link that is [shaped](Self::shape).
+    pub fn limit_packets(&self, from: NodeId, to: NodeId, bytes_max: Option<usize>) {
+        self.0.lock().unwrap().shapes[&(from, to)].lock().packet_bytes_max = bytes_max;
+    }
+
     /// The two nodes reach each other again.
     pub fn heal(&self, a: NodeId, b: NodeId) {
         self.0.lock().unwrap().cut.remove(&pair(a, b));

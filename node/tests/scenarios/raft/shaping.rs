@@ -1,4 +1,4 @@
-//! Delay and limited bandwidth for the in-memory network.
+//! Delay, limited bandwidth and a size limit for the in-memory network.
 
 use std::{sync::Arc, time::Duration};
 
@@ -6,10 +6,11 @@ use parking_lot::Mutex;
 use tokio::{
     io::{self, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, DuplexStream},
     sync::mpsc,
-    time::{Instant, sleep_until},
+    time::{Instant, sleep, sleep_until},
 };
 
 const PACKET_BYTES: usize = 4096;
+const RETRANSMISSION: Duration = Duration::from_millis(200);
 /// As large as a socket's buffer, so that a sender cannot tell from its writes what has arrived.
 const BUFFER_BYTES: usize = 4 << 20;
 
@@ -18,6 +19,8 @@ const BUFFER_BYTES: usize = 4 << 20;
 pub struct Shape {
     pub delay: Duration,
     pub bits_per_second: Option<u32>,
+    /// A larger packet holds back its connection for as long as this is set, as TCP would send it again in vain.
+    pub packet_bytes_max: Option<usize>,
     free_at: Option<Instant>,
 }
 
@@ -38,6 +41,9 @@ async fn carry(
     let send = async move {
         let mut buffer = [0; PACKET_BYTES];
         while let length @ 1.. = from.read(&mut buffer).await? {
+            while shape.lock().packet_bytes_max.is_some_and(|most| length > most) {
+                sleep(RETRANSMISSION).await;
+            }
             let (sent_at, delay) = {
                 let (mut shape, now) = (shape.lock(), Instant::now());
                 let takes = shape.bits_per_second.map(|rate| Duration::from_secs(8 * length as u64) / rate);

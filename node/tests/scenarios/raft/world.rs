@@ -114,6 +114,9 @@ pub struct World {
     pub election_max: Duration,
     /// `cluster.initial_members` of the nodes that start from now on.
     pub initial_members: Vec<String>,
+    /// A node's site, where it is not "a".
+    pub sites: BTreeMap<NodeId, &'static str>,
+    pub preferred_sites: Vec<String>,
 }
 
 /// Otherwise, a test with several cases would keep simulating the clusters of the earlier ones.
@@ -183,6 +186,8 @@ impl World {
             lag_entries_max: None,
             election_max: Duration::from_secs(1),
             initial_members: Vec::new(),
+            sites: BTreeMap::new(),
+            preferred_sites: Vec::new(),
         }
     }
 
@@ -261,7 +266,11 @@ impl World {
     }
 
     pub async fn join(&self, leader: NodeId, id: NodeId) -> Result<(), alert_node::backend::AdminError> {
-        self.admin(leader).add_learner(Self::join_request(id), soon(10)).await.map(drop)
+        let data_centre = self.sites.get(&id).copied().unwrap_or("a").into();
+        self.admin(leader)
+            .add_learner(pb::AddLearnerRequest { data_centre, ..Self::join_request(id) }, soon(10))
+            .await
+            .map(drop)
     }
 
     /// Starts a node on its disk, a new one the first time.
@@ -284,11 +293,12 @@ impl World {
             raft_address: Self::address(id),
             client_address: format!("node-{id}:2"),
             name: format!("node-{id}"),
-            data_centre: "a".into(),
+            data_centre: self.sites.get(&id).copied().unwrap_or("a").into(),
             incarnation: String::new(),
         };
         let mut options = RaftOptions::new("test", id, node, Timings::for_election_timeout(self.election_max));
         options.cluster.initial_members.clone_from(&self.initial_members);
+        options.cluster.preferred_data_centres.clone_from(&self.preferred_sites);
         options.log = self.log;
         options.time = self.time;
         options.audit_retention = self.audit_retention;

@@ -6,6 +6,7 @@
 use std::{collections::BTreeMap, env, fs};
 
 use alert_api::internal::http::{ROUTES, Route, TIMEOUT_HEADER, VERDICT_FIELDS, message};
+use alert_proto::OlderData;
 use prost_reflect::{EnumDescriptor, FieldDescriptor, FileDescriptor, Kind, MessageDescriptor};
 use serde_json::{Value, json};
 
@@ -52,6 +53,11 @@ pub(super) fn document() -> Value {
                 "in": "header",
                 "description": "The request's timeout in milliseconds.",
                 "schema": { "type": "integer", "format": "int64", "minimum": 1, "maximum": u32::MAX },
+            }, "AcceptAge": {
+                "name": OlderData::HEADER,
+                "in": "header",
+                "description": "The oldest data that the search accepts, in seconds. It allows the verdict NO_HIT_AS_OF.",
+                "schema": { "type": "integer", "minimum": 1, "maximum": OlderData::AGE_MAX.as_secs() },
             } },
             "responses": { "Error": {
                 "description": "The request failed. Check `error.code`; docs/errors.md lists the codes.",
@@ -93,11 +99,15 @@ fn operation(route: &Route, schemas: &mut Schemas) -> Value {
     if route.operation.needs_request_id() {
         description += " Requires `context.requestId`.";
     }
+    let mut parameters = vec![json!({ "$ref": "#/components/parameters/Timeout" })];
+    if method.parent_service().name() == "SearchService" {
+        parameters.push(json!({ "$ref": "#/components/parameters/AcceptAge" }));
+    }
     json!({ "post": {
         "operationId": route.operation.name,
         "tags": [method.parent_service().name().trim_end_matches("Service")],
         "description": description,
-        "parameters": [{ "$ref": "#/components/parameters/Timeout" }],
+        "parameters": parameters,
         "requestBody": { "required": true, "content": content(schemas.message(&method.input())) },
         "responses": {
             "200": { "description": "The response.", "content": content(response) },
@@ -143,7 +153,7 @@ impl Schemas {
             message.fields().map(|field| (field.json_name().to_owned(), self.field(&field))).collect();
         let has_verdict = matches!(message.name(), "SearchResponse" | "KeyedAnswer");
         if let Some(verdict) = properties.get_mut("verdict").filter(|_| has_verdict) {
-            verdict["enum"] = json!(["CANDIDATES", "NOT_FULLY_SEARCHED", "PERSONS_LEFT_OUT", "NO_HIT"]);
+            verdict["enum"] = json!(["CANDIDATES", "NOT_FULLY_SEARCHED", "PERSONS_LEFT_OUT", "NO_HIT", "NO_HIT_AS_OF"]);
         }
         let mut description = comment(&message.parent_file(), message.path());
         for oneof in message.oneofs().filter(|oneof| oneof.fields().len() > 1) {

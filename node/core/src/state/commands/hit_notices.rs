@@ -243,13 +243,18 @@ pub(in crate::state) fn follow(
     Case::all(writer.view(), alert)?.iter().try_for_each(|case| case.tell(writer, rules, before, Some(after)))
 }
 
-/// For a new hit, whose officer may have seen an earlier version than `current`.
-pub(in crate::state) fn open(step: &mut Context<'_, '_>, id: AlertId, current: &Loaded) -> Result<(), ViewError> {
+/// For a new hit, whose officer may have seen an earlier version than `current`. With `None`, the officer saw none.
+pub(in crate::state) fn open(
+    step: &mut Context<'_, '_>,
+    id: AlertId,
+    current: Option<&Loaded>,
+) -> Result<(), ViewError> {
     if !is_enabled(step.writer.view())? {
         return Ok(());
     }
     let role = step.caller.map(|caller| caller.role);
     HitStatus::change(step.writer, id, |status| status.notices.role = role)?;
+    let Some(current) = current else { return Ok(()) };
     Case::read(step.writer.view(), id)?
         .map_or(Ok(()), |case| case.tell(step.writer, step.rules, &case.seen, Some(current)))
 }

@@ -43,6 +43,38 @@ pub(crate) fn report(step: &mut Context<'_, '_>, id: AlertId, hit: &[u8]) -> App
             Err(Rejection::AlreadyExists.into())
         };
     }
+    let seen = open(step, id, hit)?;
+    outbox::enqueue_if_followed(step, id, &seen.alert)?;
+    hit_notices::open(step, id, Some(&seen.current))?;
+    Ok(step.done(id, 1, 0, Outcome::Created))
+}
+
+/// Stores the finding of a second check once, however often it is reported. No officer has confirmed it, so it does
+/// not go to an owner abroad.
+pub(crate) fn report_recheck(step: &mut Context<'_, '_>, id: AlertId, hit: &[u8], was_shown: bool) -> Applied {
+    let hit = pb::Hit::decode(hit).map_err(undecodable)?;
+    let identity = |it: &pb::Hit| {
+        let query = it.report.as_ref().map(|report| report.circumstances.clone());
+        (it.search_id.clone(), it.reporting_authority.clone(), it.reason_not_possible.clone(), query)
+    };
+    for other in ids_of_alert(step.writer.view(), hit_subject(&hit.alert_id))? {
+        if read_stored_hit(step.writer.view(), other)?.is_some_and(|held| identity(&held) == identity(&hit)) {
+            return Ok(step.done(other, 1, 0, Outcome::Unchanged));
+        }
+    }
+    let seen = open(step, id, hit)?;
+    hit_notices::open(step, id, was_shown.then_some(&seen.current))?;
+    Ok(step.done(id, 1, 0, Outcome::Created))
+}
+
+/// The alert of a new hit.
+struct Seen {
+    /// The version that the hit names.
+    alert: pb::Alert,
+    current: Loaded,
+}
+
+fn open(step: &mut Context<'_, '_>, id: AlertId, hit: pb::Hit) -> Applied<Seen> {
     let (alert, loaded) = load_alert_of(step, &hit)?;
     let Some(seen) = alerts::read_version(step.writer.view(), alert, hit.version_seen)? else {
         return Err(invalid("hit.version_seen", "the alert has no such version"));
@@ -50,9 +82,7 @@ pub(crate) fn report(step: &mut Context<'_, '_>, id: AlertId, hit: &[u8]) -> App
     // What the alert has become since is no measure of the hit, nor always for the reporter to know.
     let seen = seen.to_alert()?;
     insert(step, id, hit, is_urgent(&seen, step.rules), Some(&loaded.label))?;
-    outbox::enqueue_if_followed(step, id, &seen)?;
-    hit_notices::open(step, id, &loaded)?;
-    Ok(step.done(id, 1, 0, Outcome::Created))
+    Ok(Seen { alert: seen, current: loaded })
 }
 
 /// The id under which the hits on an alert are listed: its own, or a hash for the alert of a live source.

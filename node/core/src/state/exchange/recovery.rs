@@ -64,7 +64,7 @@ pub(super) fn recover(step: &mut Context<'_, '_>, source: &str, id: AlertId, hit
     delivery.store(step.writer, id, Some(HAS_WORK))?;
     // The alert may have ended while the hit was missing.
     let current = seen.map(|(local, _)| alerts::load(step.writer, local)).transpose()?.flatten();
-    Ok(current.map_or(Ok(()), |current| hit_notices::open(step, id, &current))?)
+    Ok(current.map_or(Ok(()), |current| hit_notices::open(step, id, Some(&current)))?)
 }
 
 /// True if one of the records was erased with its hits, after a hit's report. A purge keeps the hits.

@@ -11,6 +11,7 @@ use data_encoding::HEXLOWER;
 use prost::Message;
 
 use super::{Store, bureau, cancel, create, create_alert, id, person};
+use crate::state::sites::{SiteCommand, Unchecked};
 use crate::{
     alert::attachment,
     codec, pb,
@@ -119,6 +120,20 @@ fn commands() -> Vec<Command> {
         Command::DraftChange { id, of: super::id(1), expected_version: version, alert: vec![1, 2] },
         Command::PutCaller { name: text("a"), caller: Some(vec![1, 2]), expected_version: version },
         Command::PutOfficerPolicy { policy: Some(vec![1, 2]), expected_version: version },
+        Command::Site(SiteCommand::PutMaxAge { site: text("a"), max_age_s: 300 }.into()),
+        Command::Site(SiteCommand::Drain { site: text("a"), undo: true }.into()),
+        Command::Site(SiteCommand::Demote { node_id: 3 }.into()),
+        Command::Site(SiteCommand::ReportRecheck { id, hit: vec![1, 2], was_shown: true }.into()),
+        Command::Site(
+            SiteCommand::ReportUnchecked(Unchecked {
+                node: text("a"),
+                searches: 1,
+                from_ms: 2,
+                until_ms: 3,
+                reason: note(),
+            })
+            .into(),
+        ),
     ]
 }
 
@@ -449,7 +464,8 @@ fn what_was_written_is_read_back() {
 #[test]
 fn the_golden_bytes_leave_out_no_command_and_no_family() {
     // Variants are numbered from 0 without a gap: the numbers of the examples are those of the declaration.
-    let numbers: Vec<u8> = commands().iter().map(|command| codec::encode(command)[1]).collect();
+    let mut numbers: Vec<u8> = commands().iter().map(|command| codec::encode(command)[1]).collect();
+    numbers.dedup();
     assert_eq!(numbers, (0..numbers.len() as u8).collect::<Vec<_>>());
     let unknown = [codec::encode(&Command::Due)[0], numbers.len() as u8];
     let told = codec::decode::<Command>(&unknown).unwrap_err().to_string();

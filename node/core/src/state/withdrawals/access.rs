@@ -2,7 +2,7 @@
 
 #![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
 
-use crate::state::{command::Command, exchange::ExchangeCommand};
+use crate::state::{command::Command, exchange::ExchangeCommand, sites::SiteCommand};
 
 /// The texts name the command in a restore's list of dropped changes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -23,6 +23,12 @@ impl Command {
         match self {
             Self::Audited { command, .. } | Self::InRun { command, .. } => command.access(),
             Self::Exchange(command) => command.access(),
+            Self::Site(command) => match **command {
+                SiteCommand::PutMaxAge { .. } => Keeps("set a site's maximum age"),
+                SiteCommand::ReportRecheck { .. } => Keeps("report hit"),
+                SiteCommand::ReportUnchecked(_) => Keeps("report unchecked searches"),
+                SiteCommand::Drain { .. } | SiteCommand::Demote { .. } => Keeps("drain a site or demote a voter"),
+            },
             Self::Erase { .. } => Erases,
             Self::WithdrawConsent { .. } => MayWithdraw("withdraw consent"),
             Self::Import { .. } => MayWithdraw("import line"),
