@@ -32,12 +32,13 @@ pub struct Topology {
 impl Topology {
     /// A local cluster before it is started. It is bootstrapped on node 1, which therefore leads first.
     pub fn of_shape(shape: &Shape) -> Self {
-        let members = (1..=shape.nodes).zip(shape.sites.iter().cycle()).map(|(id, site)| Member {
+        let sites = shape.sites.iter().cycle().take(shape.nodes as usize).chain(&shape.read_replicas);
+        let members = (1..).zip(sites).map(|(id, site)| Member {
             id,
             name: format!("node{id}"),
             site: site.clone(),
             address: String::new(),
-            voter: true,
+            voter: id <= shape.nodes,
         });
         Self { members: members.collect(), leader: Some(1) }
     }
@@ -73,7 +74,14 @@ impl Topology {
             Some(Target::All | Target::Each) => self.members.iter().collect(),
         };
         ensure!(!targets.is_empty(), "the cluster has no such site, only {}", self.sites().join(", "));
-        if let Some(member) = targets.iter().find(|member| busy.contains(&member.id)) {
+        if let Some(to) = &fault.to {
+            let receivers = self.resolve(&Fault { target: Some(to.clone()), to: None, ..fault.clone() }, busy)?;
+            ensure!(
+                receivers.iter().any(|it| !targets.contains(&it)),
+                "the key to names no other node than the target"
+            );
+        }
+        if let Some(member) = targets.iter().find(|member| busy.contains(&member.id) && !fault.kind.spares_targets()) {
             bail!("node {} is still under another fault", member.id);
         }
         Ok(targets.into_iter().cloned().collect())
@@ -122,14 +130,14 @@ pub fn steps(scenario: &Scenario, topology: &Topology) -> anyhow::Result<Vec<Ste
     let mut steps: Vec<Step> = Vec::new();
     for fault in faults {
         let active = steps.iter().filter(|step| step.fault.end_s() > fault.at_s);
-        let mut busy: BTreeSet<u64> = active.flat_map(|step| ids(&step.targets)).collect();
+        let mut busy: BTreeSet<u64> = active.flat_map(|step| affected(&step.fault, &step.targets)).collect();
         let mut then = topology.clone();
         // If the leader is under a fault, another voter is assumed to have taken over.
         if then.leader.is_some_and(|leader| busy.contains(&leader)) {
             then.leader = then.members.iter().find(|node| node.voter && !busy.contains(&node.id)).map(|node| node.id);
         }
         let targets = then.resolve(&fault, &busy).with_context(|| format!("cannot {fault} at {} s", fault.at_s))?;
-        busy.extend(ids(&targets));
+        busy.extend(affected(&fault, &targets));
         steps.push(Step { fault, targets, quorum: topology.quorum_without(&busy) });
     }
     Ok(steps)
@@ -144,6 +152,11 @@ pub fn check_quorum(scenario: &Scenario, steps: &[Step]) -> anyhow::Result<()> {
         ),
         _ => Ok(()),
     }
+}
+
+/// The nodes that a fault takes from the quorum.
+pub fn affected(fault: &Fault, targets: &[Member]) -> Vec<u64> {
+    if fault.kind.spares_targets() { Vec::new() } else { ids(targets) }
 }
 
 pub fn ids(members: &[Member]) -> Vec<u64> {

@@ -35,6 +35,9 @@ pub struct Recording {
     /// Every node that was a member at some time.
     pub members: Vec<Member>,
     pub sites: Vec<String>,
+    /// How many of the last sites are ports.
+    #[serde(default)]
+    pub ports: usize,
     /// Objectives are measured from the end of the warm-up to the end of the load.
     pub measured_from_us: u64,
     pub measured_until_us: u64,
@@ -80,6 +83,9 @@ pub struct Injection {
     pub recovered_us: Option<u64>,
     /// For an overload: the partner's searches that admission control rejected.
     pub rejected: u64,
+    /// For a link: the bytes that the fault delayed or held back.
+    #[serde(default)]
+    pub affected_bytes: u64,
     /// True if injecting or healing it returned an error.
     pub failed: bool,
 }
@@ -106,6 +112,26 @@ pub struct CallRecord {
     /// The name of the node that answered a search.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node: Option<String>,
+    #[serde(default, skip_serializing_if = "Quality::is_fresh")]
+    pub quality: Quality,
+}
+
+/// What the answer to a search is worth. Later is better.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Quality {
+    /// It is "not fully searched".
+    Incomplete,
+    /// It is complete as of an earlier time, which the caller accepted.
+    Older,
+    #[default]
+    Fresh,
+}
+
+impl Quality {
+    fn is_fresh(&self) -> bool {
+        *self == Self::Fresh
+    }
 }
 
 /// Whether an alert was served, more than a second after its creation or cancellation was acknowledged.

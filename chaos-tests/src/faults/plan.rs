@@ -8,7 +8,7 @@ use std::time::Duration;
 use rand::{Rng, SeedableRng, rngs::SmallRng, seq::SliceRandom};
 
 use crate::sim::rejoin::DiskLoss;
-use crate::sim::{lasting::Lasting, mistake::Mistake};
+use crate::sim::{broken_links::BrokenLinks, lasting::Lasting, mistake::Mistake};
 
 /// A kind of fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -113,6 +113,8 @@ pub struct Plan {
     pub snapshot_after_bytes: u64,
     /// Follows the other faults in one run of three.
     pub lasting: Option<Lasting>,
+    /// Follows that.
+    pub broken_links: Option<BrokenLinks>,
     /// Ends one run of four.
     pub mistake: Option<Mistake>,
     /// Ends one in three of the other runs.
@@ -155,6 +157,7 @@ impl Plan {
             disk_loss: DiskLoss::ALL.get(random.random_range(0..3 * DiskLoss::ALL.len())).copied(),
             has_partner: random.random_ratio(1, 5),
             rolls_back: random.random_ratio(1, 5),
+            broken_links: BrokenLinks::ALL.get(random.random_range(0..4 * BrokenLinks::ALL.len())).copied(),
         }
     }
 }

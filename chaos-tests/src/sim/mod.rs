@@ -2,6 +2,7 @@
 //! simulated disks, clocks and network. The seed determines the entire run.
 
 mod backups;
+pub mod broken_links;
 mod bucket;
 mod client_hosts;
 pub mod disk;

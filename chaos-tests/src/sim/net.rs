@@ -72,6 +72,13 @@ impl Directory {
         }
     }
 
+    /// Limits the size of the packets from one node to another, on the connections of both.
+    pub fn limit_packets(&self, from: u64, to: u64, bytes_max: Option<usize>) {
+        let [own, theirs] =
+            [(from, to), (to, from)].map(|(a, b)| self.shapes(&node_name(a), b).expect("the run shapes its links"));
+        [&own[0], &theirs[1]].into_iter().for_each(|shape| shape.lock().packet_bytes_max = bytes_max);
+    }
+
     /// A new process has a new clock, and shapes hold times.
     pub fn forget_shapes(&self, host: &str) {
         self.0.lock().shapes.iter_mut().for_each(|shapes| shapes.retain(|(from, _), _| from != host));

@@ -256,6 +256,14 @@ fn liveness(world: &mut World, nemesis: &mut Nemesis, plan: &Plan, findings: &mu
             lasting.check_availability(world, &standing_members(world), findings)?;
         }
     }
+    if let Some(fault) = plan.broken_links.filter(|_| writes && converged) {
+        converged = world.step_until(Duration::from_secs(90), |world| stands(world, nemesis, WRITES_UNDER_WAY))?;
+        let (members, voters) = (standing_members(world), standing_voters(world));
+        // With a member lost for good, the others may be no quorum without the leader.
+        if converged && voters.len() >= 3 && members == world.observer.members() {
+            fault.check(world, &members, &voters, findings)?;
+        }
+    }
     if writes && converged && nemesis.plans(Kind::Transfer) {
         // Writers still write, so that the members are never all at one index.
         converged = world.step_until(Duration::from_secs(90), |world| stands(world, nemesis, WRITES_UNDER_WAY))?;

@@ -85,7 +85,7 @@ impl World {
         });
         let observer = Observer::new(time.clone(), timeline.clone());
         let recorder = Recorder::new(time.clone(), timeline.clone());
-        let directory = Directory::new(plan.lasting.is_some());
+        let directory = Directory::new(plan.lasting.is_some() || plan.broken_links.is_some());
         let around = Surroundings {
             directory: directory.clone(),
             observer: observer.clone(),

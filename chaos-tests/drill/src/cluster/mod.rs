@@ -18,6 +18,11 @@ use crate::{plan::Member, scenario::Fault};
 pub trait Injector {
     async fn inject(&mut self, fault: &Fault, targets: &[Member]) -> anyhow::Result<()>;
 
+    /// For a fault of links: the bytes that it has delayed or held back.
+    fn affected_bytes(&self, _fault: &Fault) -> u64 {
+        0
+    }
+
     /// Undoes a fault. It is also called after an injection that failed part of the way.
     async fn heal(&mut self, fault: &Fault, targets: &[Member]) -> anyhow::Result<()>;
 }
@@ -40,6 +45,8 @@ pub struct Clients {
 /// The clients that prefer the nodes of one site.
 pub struct SiteClients {
     pub name: String,
+    /// It has no voter, and sends no writes.
+    pub is_port: bool,
     pub bureau: AlertClient,
     pub search: AlertClient,
     /// The same two behind the load balancer.

@@ -46,6 +46,7 @@ impl<'a> Drill<'a> {
         let has_flood = recording.scenario.uses(|kind| kind == crate::scenario::Kind::Flood);
         let started_at = format!("{:.0}", jiff::Timestamp::now());
         let sites = clients.sites.iter().map(|site| site.name.clone()).collect();
+        let ports = clients.sites.iter().filter(|site| site.is_port).count();
         Self {
             clients,
             stop,
@@ -53,7 +54,7 @@ impl<'a> Drill<'a> {
             monitor: Monitor::start(&clients.operator, topology.members, clock),
             results: Arc::new(Results::new(run, &clients.authority, clock).with_screening(has_flood)),
             targeted: Arc::default(),
-            recording: Recording { started_at, sites, ..recording },
+            recording: Recording { started_at, sites, ports, ..recording },
         }
     }
 

@@ -9,7 +9,7 @@ use super::Drill;
 use crate::{
     cluster::Injector,
     load::Flood,
-    plan::{Member, Quorum, Step, ids, names},
+    plan::{Member, Quorum, Step, affected, ids, names},
     recording::Injection,
     scenario::Fault,
 };
@@ -56,7 +56,11 @@ impl Drill<'_> {
 
     /// Returns `None` if nothing was done to the cluster.
     async fn inject(&mut self, injector: &mut impl Injector, fault: &Fault, active: &[Active]) -> Option<Active> {
-        let busy = active.iter().flat_map(|active| ids(&self.recording.faults[active.index].targets)).collect();
+        let busy = active
+            .iter()
+            .map(|it| &self.recording.faults[it.index])
+            .flat_map(|it| affected(&it.fault, &it.targets))
+            .collect();
         let (targets, quorum) = self
             .stop
             .unless_requested(self.resolve(fault, &busy))
@@ -89,6 +93,7 @@ impl Drill<'_> {
             healing_us: injected_us,
             recovered_us: None,
             rejected: 0,
+            affected_bytes: 0,
             failed,
         });
         Some(Active { index: self.recording.faults.len() - 1, end_s: fault.end_s(), flood })
@@ -99,10 +104,10 @@ impl Drill<'_> {
     async fn resolve(&self, fault: &Fault, busy: &BTreeSet<u64>) -> anyhow::Result<(Vec<Member>, Quorum)> {
         let resolve = || {
             let observed = self.monitor.observed.lock();
-            let (topology, mut affected) = (observed.topology(), observed.not_ready());
+            let (topology, mut missing) = (observed.topology(), observed.not_ready());
             let targets = topology.resolve(fault, busy)?;
-            affected.extend(busy.iter().copied().chain(ids(&targets)));
-            anyhow::Ok((targets, topology.quorum_without(&affected)))
+            missing.extend(busy.iter().copied().chain(affected(fault, &targets)));
+            anyhow::Ok((targets, topology.quorum_without(&missing)))
         };
         let limit = if busy.is_empty() { self.recovery_limit() } else { OVERLAP_WAIT_LIMIT };
         let allowed = || async { Ok(resolve().ok().filter(|(_, quorum)| self.allows(*quorum))) };
@@ -122,6 +127,7 @@ impl Drill<'_> {
             injection.rejected = active.flood.map_or(0, Flood::stop);
             return;
         }
+        injection.affected_bytes = injector.affected_bytes(&injection.fault);
         let healed = injector.heal(&injection.fault, &injection.targets).await;
         let healed = healed.with_context(|| format!("FAILED TO HEAL '{}'", injection.fault));
         self.recording.faults[active.index].failed |= self.note(healed).is_none();

@@ -31,6 +31,13 @@ pub(super) fn confirm(recording: &Recording, outages: &[Outage], injection: &Inj
                 "{rejected} calls of the partner were rejected; the national p99 went from {before:.1} to {during:.1} ms"
             ));
         }
+        Kind::Link if injection.affected_bytes == 0 => return Err("it affected no packet".to_owned()),
+        Kind::Link => return Ok(format!("{} bytes were delayed or held back", injection.affected_bytes)),
+        Kind::SwitchMajority => {
+            let was_voter = |node| injection.targets.iter().any(|it| it.id == node && it.voter);
+            let is_demoted = during.statuses().any(|(poll, status)| was_voter(poll.node) && status.is_learner);
+            return evidence(is_demoted, "a voter of the site became a read replica");
+        }
         Kind::StoreHang => return evidence(during.fails("tasks", None), "a node reported an overdue task"),
         Kind::CpuBusy => {
             let before = during.status_at(injection.started_us).filter(|status| !status.members.is_empty());
@@ -51,7 +58,7 @@ pub(super) fn confirm(recording: &Recording, outages: &[Outage], injection: &Inj
                 || during.applies_in_steps(node)
         }),
         Kind::Replace | Kind::Wipe => ("left the membership", |during, node| during.is_replaced(node)),
-        Kind::Restore => ("gave way to a new epoch", |during, _| during.has_new_epoch()),
+        Kind::Restore | Kind::SiteLoss => ("gave way to a new epoch", |during, _| during.has_new_epoch()),
         // A node that only lost its quorum is not ready either, but it still responds.
         Kind::Kill | Kind::Stop | Kind::Pause | Kind::PowerLoss | Kind::FallBehind => {
             ("stayed down until healing", |during, node| during.is_down(node) && during.ends_silent(node))

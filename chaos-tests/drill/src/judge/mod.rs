@@ -84,7 +84,7 @@ pub fn judge(recording: &Recording) -> Report {
     let (leaders, outages) = (timeline::leaders(recording), timeline::outages(recording));
     let faults = faults::assess(recording, &leaders, &outages);
     let services = service::measure(recording);
-    let objectives = objectives::compare(recording, &services, &faults, &leaders);
+    let objectives = objectives::compare(recording, &services, &faults, &leaders, &outages);
     let safety = safety::check(recording);
     let load_sent_percent = service::sent_percent(recording, &services);
     let is_outage = |it: &&Objective| it.name.ends_with("gap_max_ms") && it.measured >= Some(OUTAGE_MS);

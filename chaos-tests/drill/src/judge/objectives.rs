@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::{FaultResult, Leadership, SiteService, service};
+use super::{FaultResult, Figures, Leadership, Outage, SiteService, service};
 use crate::{
     recording::{Recording, Service},
     scenario::Kind,
@@ -27,6 +27,7 @@ pub(super) fn compare(
     services: &[SiteService],
     faults: &[FaultResult],
     leaders: &[Leadership],
+    outages: &[Outage],
 ) -> Vec<Objective> {
     let wanted = recording.scenario.objectives;
     let faults_only_delay =
@@ -36,6 +37,10 @@ pub(super) fn compare(
     let gap = |service| of(service).map(|site| site.longest_gap_ms).reduce(f64::max);
     let p99 = |service| of(service).filter_map(|site| site.p99_with_failures_ms).reduce(f64::max);
     let availability = |service| of(service).filter_map(|site| site.total.availability_percent).reduce(f64::min);
+    let searches =
+        |share: fn(&Figures) -> Option<f64>| of(Service::Search).filter_map(|it| share(&it.total)).reduce(f64::min);
+    let measured = outages.iter().map(|it| it.until_us.saturating_sub(it.from_us.max(recording.measured_from_us)));
+    let outage_s = crate::progress::seconds(measured.max().unwrap_or(0));
     let recovery_s = faults.iter().filter_map(|fault| Some(fault.recover_ms? / 1000.0)).reduce(f64::max);
     let changes = leaders.iter().skip(1).filter(|leader| leader.from_us >= recording.measured_from_us).count();
     let at_most = |name, limit: Option<u32>, measured: Option<f64>| {
@@ -57,6 +62,9 @@ pub(super) fn compare(
             wanted.search_availability_min_percent,
             availability(Service::Search),
         ),
+        at_least("search_complete_min_percent", wanted.search_complete_min_percent, searches(|it| it.complete_percent)),
+        at_least("search_fresh_min_percent", wanted.search_fresh_min_percent, searches(|it| it.fresh_percent)),
+        at_most("node_outage_max_s", wanted.node_outage_max_s, Some(outage_s)),
         at_most("search_share_max_percent", wanted.search_share_max_percent, service::largest_share_percent(recording)),
         // A watch does not know when healing began.
         at_most("recovery_max_s", wanted.recovery_max_s.filter(|_| !recording.watched), recovery_s),

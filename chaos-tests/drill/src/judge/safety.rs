@@ -7,10 +7,7 @@ use alert_history::{
 };
 use serde::Serialize;
 
-use crate::{
-    recording::{CallRecord, Injection, Recording, Service, Sighting},
-    scenario::Kind,
-};
+use crate::recording::{CallRecord, Injection, Recording, Service, Sighting};
 
 /// The drill's clock and a node's may run at slightly different rates.
 const CLOCK_ERROR_US: u64 = 1000;
@@ -45,7 +42,7 @@ pub struct Check {
 }
 
 pub(super) fn check(recording: &Recording) -> Safety {
-    let restores: Vec<&Injection> = recording.faults.iter().filter(|one| one.fault.kind == Kind::Restore).collect();
+    let restores: Vec<&Injection> = recording.faults.iter().filter(|one| one.fault.kind.may_lose_writes()).collect();
     let served_ms = |restore: &&Injection| {
         let searches = recording.calls.iter().filter(|call| call.service == Service::Search && call.error.is_none());
         searches.filter_map(|call| call.returned_us.checked_sub(restore.healing_us)).min().map(|us| us as f64 / 1e3)

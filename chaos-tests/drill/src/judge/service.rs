@@ -11,7 +11,7 @@ use serde::Serialize;
 
 use crate::{
     progress::seconds,
-    recording::{CallRecord, Recording, Service},
+    recording::{CallRecord, Quality, Recording, Service},
 };
 
 /// A plot has at most this many points for each site.
@@ -40,6 +40,9 @@ pub struct Figures {
     pub calls: usize,
     pub failed: usize,
     pub availability_percent: Option<f64>,
+    /// Of all calls: those with a complete answer, and those with a complete answer from fresh data.
+    pub complete_percent: Option<f64>,
+    pub fresh_percent: Option<f64>,
     pub p50_ms: Option<f64>,
     pub p99_ms: Option<f64>,
 }
@@ -58,7 +61,7 @@ pub(super) fn measure(recording: &Recording) -> Vec<SiteService> {
     let width_us = ((span.end - span.start) / POINTS_MAX).max(POINT_WIDTH_MIN_US);
     let mut measured = Vec::new();
     for service in [Service::Write, Service::Search] {
-        for (index, site) in recording.sites.iter().enumerate() {
+        for index in sending(recording, service) {
             let calls: Vec<&CallRecord> =
                 calls_of(recording, service, index).filter(|call| span.contains(&call.called_us)).collect();
             let (mut errors, mut intervals) = (BTreeMap::new(), BTreeMap::<u64, Vec<&CallRecord>>::new());
@@ -71,7 +74,7 @@ pub(super) fn measure(recording: &Recording) -> Vec<SiteService> {
                 figures: figures(calls),
             };
             measured.push(SiteService {
-                site: site.clone(),
+                site: recording.sites[index].clone(),
                 service,
                 total: figures(&calls),
                 longest_gap_ms: gap_ms(calls_of(recording, service, index), &span),
@@ -87,7 +90,9 @@ pub(super) fn measure(recording: &Recording) -> Vec<SiteService> {
 /// The share of the scenario's writes and searches that were sent. An overloaded host skips calls.
 pub(super) fn sent_percent(recording: &Recording, services: &[SiteService]) -> f64 {
     let load = recording.scenario.load;
-    let per_s = (f64::from(load.writes_per_s) + f64::from(load.searches_per_s)) * recording.sites.len() as f64;
+    let sites = |service| sending(recording, service).count() as f64;
+    let per_s =
+        f64::from(load.writes_per_s) * sites(Service::Write) + f64::from(load.searches_per_s) * sites(Service::Search);
     let planned = per_s * seconds(recording.measured_until_us - recording.measured_from_us);
     let sent: usize = services.iter().map(|site| site.total.calls).sum();
     (100.0 * sent as f64 / planned.max(1.0)).min(100.0)
@@ -106,13 +111,18 @@ pub(super) fn largest_share_percent(recording: &Recording) -> Option<f64> {
 
 /// The longest gap that any one site had within `span`.
 pub(super) fn worst_gap_ms(recording: &Recording, service: Service, span: &Range<u64>) -> f64 {
-    (0..recording.sites.len()).map(|site| gap_ms(calls_of(recording, service, site), span)).fold(0.0, f64::max)
+    sending(recording, service).map(|site| gap_ms(calls_of(recording, service, site), span)).fold(0.0, f64::max)
 }
 
 /// Of all sites' searches that started within `span`.
 pub(super) fn search_p99_ms(recording: &Recording, span: &Range<u64>) -> f64 {
     let calls = recording.calls.iter().filter(|call| call.service == Service::Search && span.contains(&call.called_us));
     p99_with_failures_ms(&Vec::from_iter(calls), recording.scenario.load.deadline_ms).unwrap_or(f64::NAN)
+}
+
+/// The sites that send calls of this kind. Ports come last, and send no writes.
+fn sending(recording: &Recording, service: Service) -> impl Iterator<Item = usize> {
+    0..recording.sites.len().saturating_sub(if service == Service::Write { recording.ports } else { 0 })
 }
 
 fn calls_of(recording: &Recording, service: Service, site: usize) -> impl Iterator<Item = &CallRecord> {
@@ -140,10 +150,16 @@ fn figures(calls: &[&CallRecord]) -> Figures {
     let latencies: Vec<Duration> =
         good.map(|call| Duration::from_micros(call.returned_us.saturating_sub(call.called_us))).collect();
     let at = |percent| (!latencies.is_empty()).then(|| milliseconds(percentile(&latencies, percent)));
+    let share = |least| {
+        let count = calls.iter().filter(|call| call.error.is_none() && call.quality >= least).count();
+        (!calls.is_empty()).then(|| 100.0 * count as f64 / calls.len() as f64)
+    };
     Figures {
         calls: calls.len(),
         failed: calls.len() - latencies.len(),
-        availability_percent: (!calls.is_empty()).then(|| 100.0 * latencies.len() as f64 / calls.len() as f64),
+        availability_percent: share(Quality::Incomplete),
+        complete_percent: share(Quality::Older),
+        fresh_percent: share(Quality::Fresh),
         p50_ms: at(50),
         p99_ms: at(99),
     }

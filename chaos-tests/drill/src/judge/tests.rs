@@ -33,6 +33,7 @@ fn leader_killed() -> Recording {
             healing_us: 6 * SECOND,
             recovered_us: Some(7 * SECOND),
             rejected: 0,
+            affected_bytes: 0,
             failed: false,
         }],
         members,
@@ -52,7 +53,15 @@ fn leader_killed() -> Recording {
         }
         for service in [Service::Write, Service::Search] {
             let error = (30..40).contains(&tenth).then(|| "NO_QUORUM".to_owned());
-            recording.calls.push(CallRecord { service, site: 0, called_us, returned_us, error, node: None });
+            recording.calls.push(CallRecord {
+                service,
+                site: 0,
+                called_us,
+                returned_us,
+                error,
+                node: None,
+                quality: Default::default(),
+            });
         }
     }
     for (second, version, expects) in

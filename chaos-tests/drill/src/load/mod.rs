@@ -14,7 +14,7 @@ use std::{
     time::Duration,
 };
 
-use alert_client::{AlertClient, Error, present::Verdict};
+use alert_client::{AlertClient, Error, OlderData, present::Verdict};
 use alert_harness::traffic::{Acknowledged, Stream};
 use alert_history::Level;
 use anyhow::Context;
@@ -32,7 +32,7 @@ use crate::{
     monitor::Observed,
     plan::Member,
     progress::Clock,
-    recording::{CallRecord, Service, Sighting, Usage},
+    recording::{CallRecord, Quality, Service, Sighting, Usage},
     scenario,
 };
 
@@ -41,6 +41,13 @@ const WARM_UP_CALLS: usize = 5;
 const PROBE_DEADLINE_MIN: Duration = Duration::from_secs(1);
 const FINAL_READS_IN_FLIGHT: usize = 8;
 const FINAL_READ_DEADLINE: Duration = Duration::from_secs(30);
+
+/// The answer to a search.
+#[derive(Clone, Default)]
+struct Answered {
+    node: Option<String>,
+    quality: Quality,
+}
 
 /// The results of the load so far.
 pub struct Results {
@@ -74,22 +81,23 @@ impl Results {
         Self { screens, ..self }
     }
 
-    /// Records a call, which may name the node that answered. Returns its result in the form that a [`Stream`] takes.
+    /// Records a call, and the answer if it is a search. Returns its result in the form that a [`Stream`] takes.
     async fn timed(
         &self,
         service: Service,
         site: usize,
-        call: impl Future<Output = Result<Option<String>, Error>>,
+        call: impl Future<Output = Result<Option<Answered>, Error>>,
     ) -> Result<Option<Acknowledged>, Error> {
         let called_us = self.clock.now_us();
         let result = call.await;
         let error = result.as_ref().err().map(|error| cause_of(error).to_owned());
-        let (node, mut calls) = (result.as_ref().ok().cloned().flatten(), self.calls.lock());
-        calls.push(CallRecord { service, site, called_us, returned_us: self.clock.now_us(), error, node });
+        let Answered { node, quality } = result.as_ref().ok().cloned().flatten().unwrap_or_default();
+        let mut calls = self.calls.lock();
+        calls.push(CallRecord { service, site, called_us, returned_us: self.clock.now_us(), error, node, quality });
         result.map(|_| None)
     }
 
-    async fn search(&self, client: &AlertClient, number: u64) -> Result<Option<String>, Error> {
+    async fn search(&self, client: &AlertClient, number: u64) -> Result<Option<Answered>, Error> {
         let request = alerts::search_request(number);
         let response = if self.screens && number % 4 == 1 {
             let found = client.check_all(request.query).await?[0].raw().clone();
@@ -103,7 +111,12 @@ impl Results {
             *self.incomplete.lock().entry(verdict.to_string()).or_default() += 1;
         }
         self.leaks.fetch_add(alerts::shows_a_drill_alert(&response).into(), Ordering::Relaxed);
-        Ok(response.answer.map(|it| it.node))
+        let quality = match OlderData::as_of(&response.sources, response.answer.as_ref()) {
+            _ if !verdict.is_complete() => Quality::Incomplete,
+            Some(_) => Quality::Older,
+            None => Quality::Fresh,
+        };
+        Ok(Some(Answered { node: response.answer.map(|it| it.node), quality }))
     }
 
     /// Reads every drill alert at one node, linearizably.
@@ -148,6 +161,15 @@ impl Load {
             let own = site.balanced.as_ref().map_or([&site.bureau, &site.search], |both| both.each_ref());
             let [writer, searcher] = own.map(|client| client.with_deadline(deadline));
             let bureau = site.bureau.with_deadline(deadline);
+            let shared = (results.clone(), searcher.accepting_age(Duration::from_secs(settings.accept_age_s.into())));
+            let searches = Stream::start(every(settings.searches_per_s), move |number| {
+                let (results, client) = shared.clone();
+                async move { results.timed(Service::Search, index, results.search(&client, number)).await }
+            });
+            load.served.push((format!("searches from {}", site.name), searches));
+            if site.is_port {
+                continue;
+            }
             let shared = (results.clone(), writer);
             let writes = Stream::start(every(settings.writes_per_s), move |_| {
                 let (results, bureau) = shared.clone();
@@ -156,13 +178,7 @@ impl Load {
                     results.timed(Service::Write, index, write).await
                 }
             });
-            let shared = (results.clone(), searcher);
-            let searches = Stream::start(every(settings.searches_per_s), move |number| {
-                let (results, client) = shared.clone();
-                async move { results.timed(Service::Search, index, results.search(&client, number)).await }
-            });
             load.served.push((format!("writes from {}", site.name), writes));
-            load.served.push((format!("searches from {}", site.name), searches));
             load.reads.push(reads(every(settings.reads_per_s), bureau, results.clone(), observed.clone()));
         }
         load

@@ -1,6 +1,6 @@
 //! The timeline and the plots, as inline SVG.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, ops::Range};
 
 use super::{escape, tables::time};
 use crate::{
@@ -80,15 +80,17 @@ impl Canvas {
     }
 }
 
-/// One row for the faults, and one for each node with its leadership and outages.
+/// Rows for the faults, so that none hides another, and one for each node with its leadership and outages.
 pub(super) fn timeline(report: &Report) -> String {
-    let mut canvas = Canvas::new(report, 1040.0, ROW_HEIGHT * (report.members.len() + 1) as f64);
+    let rows = fault_rows(report.faults.iter().map(|fault| fault.started_us..fault.ended_us));
+    let fault_rows = rows.iter().max().map_or(1, |last| last + 1);
+    let mut canvas = Canvas::new(report, 1040.0, ROW_HEIGHT * (report.members.len() + fault_rows) as f64);
     let row = |index: usize| (TOP + ROW_HEIGHT * index as f64 + 3.0, ROW_HEIGHT - 6.0);
     canvas.label(TOP + ROW_HEIGHT / 2.0, "faults");
-    for fault in &report.faults {
-        canvas.bar("fault", (fault.started_us, fault.ended_us), row(0), &fault.fault);
+    for (fault, index) in report.faults.iter().zip(rows) {
+        canvas.bar("fault", (fault.started_us, fault.ended_us), row(index), &fault.fault);
     }
-    for (member, index) in report.members.iter().zip(1..) {
+    for (member, index) in report.members.iter().zip(fault_rows..) {
         canvas.label(row(index).0 + row(index).1 / 2.0, &format!("node {} {}", member.id, member.site));
         for leader in report.leaders.iter().filter(|leader| leader.node == member.id) {
             canvas.bar(
@@ -105,10 +107,34 @@ pub(super) fn timeline(report: &Report) -> String {
     canvas.finish("Faults and leaders")
 }
 
-pub(super) fn availability(report: &Report, service: Service) -> String {
+/// The first free row for each span. They are ordered by their start.
+fn fault_rows(spans: impl Iterator<Item = Range<u64>>) -> Vec<usize> {
+    let mut ends = Vec::new();
+    let place = |span: Range<u64>| {
+        let row = ends.iter().position(|end| *end <= span.start).unwrap_or(ends.len());
+        ends.resize(ends.len().max(row + 1), 0);
+        ends[row] = span.end;
+        row
+    };
+    spans.map(place).collect()
+}
+
+fn percent(report: &Report, service: Service, title: &str, of: fn(&Figures) -> Option<f64>) -> String {
     let ticks = [0.0, 0.5, 1.0].map(|share| (share, format!("{} %", share * 100.0)));
-    let share = |figures: &Figures| Some(figures.availability_percent? / 100.0);
-    plot(report, service, &format!("{service:?} availability"), &ticks, &share)
+    plot(report, service, title, &ticks, &|figures| Some(of(figures)? / 100.0))
+}
+
+pub(super) fn availability(report: &Report, service: Service) -> String {
+    percent(report, service, &format!("{service:?} availability"), |it| it.availability_percent)
+}
+
+/// Nothing if every answer was complete and fresh.
+pub(super) fn quality(report: &Report) -> String {
+    if report.services.iter().all(|site| site.total.fresh_percent == site.total.availability_percent) {
+        return String::new();
+    }
+    percent(report, Service::Search, "Searches with a complete answer", |it| it.complete_percent)
+        + &percent(report, Service::Search, "Searches with a complete answer from fresh data", |it| it.fresh_percent)
 }
 
 /// The scale is logarithmic, from 1 ms to a power of ten that covers the deadline.
@@ -189,4 +215,12 @@ fn lines(report: &Report, title: &str, ticks: &[(f64, String)], all: Vec<Line>) 
             .push(format!(r#"<path class="series" stroke="{stroke}" d="{path}"><title>{name}</title></path>"#));
     }
     canvas.finish(title)
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn overlapping_faults_get_rows_of_their_own() {
+        assert_eq!(super::fault_rows([0..10, 2..4, 3..12, 4..6, 10..11].into_iter()), [0, 1, 2, 1, 0]);
+    }
 }

@@ -19,8 +19,9 @@ pub(super) fn page(report: &Report) -> String {
     let (timeline, usage) = (chart::timeline(report), chart::usage(report));
     let plots = [chart::availability, chart::latency]
         .map(|plot| plot(report, Service::Write) + &plot(report, Service::Search))
-        .concat();
-    let sites = report.services.iter().filter(|site| site.service == Service::Write).enumerate();
+        .concat()
+        + &chart::quality(report);
+    let sites = report.services.iter().filter(|site| site.service == Service::Search).enumerate();
     let legend: String = sites
         .map(|(index, site)| {
             format!(r#"<b style="color:{}">&#9632; {}</b> "#, chart::colour(index), escape(&site.site))

@@ -6,6 +6,7 @@ use crate::{
     judge::{Report, Safety},
     progress::seconds,
     recording::Service,
+    scenario::Kind,
 };
 
 pub(super) struct Table {
@@ -62,8 +63,9 @@ fn durability(report: &Report) -> String {
     };
     let Safety { restore_lost_ms: Some(lost_ms), restore_served_ms, .. } = report.safety else { return line };
     let (lost, served) = (time(Some(lost_ms).filter(|_| writes_unknown == 0)), time(restore_served_ms));
+    let what = if report.scenario.uses(|kind| kind == Kind::SiteLoss) { "recovery" } else { "restore" };
     format!(
-        "{line}\nThe restore lost the last {lost} ({writes_lost_to_restore} writes), and served again after {served}."
+        "{line}\nThe {what} lost the last {lost} ({writes_lost_to_restore} writes), and served again after {served}."
     )
 }
 
@@ -99,15 +101,17 @@ pub(super) fn objectives(report: &Report) -> Table {
 pub(super) fn services(report: &Report) -> Table {
     let rows = report.services.iter().map(|site| {
         let errors: Vec<String> = site.errors.iter().map(|(code, count)| format!("{count} {code}")).collect();
-        let availability = site.total.availability_percent.map_or("-".to_owned(), |percent| format!("{percent:.2} %"));
-        let mut row =
-            vec![format!("{:?}", site.service), site.site.clone(), site.total.calls.to_string(), availability];
+        let percent = |share: Option<f64>| share.map_or("-".to_owned(), |percent| format!("{percent:.2} %"));
+        let mut row = vec![format!("{:?}", site.service), site.site.clone(), site.total.calls.to_string()];
+        row.push(percent(site.total.availability_percent));
+        let shares = [site.total.complete_percent, site.total.fresh_percent];
+        row.extend(shares.map(|share| percent(share.filter(|_| site.service == Service::Search))));
         row.extend([site.total.p50_ms, site.total.p99_ms, Some(site.longest_gap_ms)].map(time));
         row.push(errors.join(", "));
         row
     });
     Table {
-        header: &["Call", "Site", "Calls", "Availability", "p50", "p99", "Longest gap", "Errors"],
+        header: &["Call", "Site", "Calls", "Availability", "Complete", "Fresh", "p50", "p99", "Longest gap", "Errors"],
         rows: rows.collect(),
     }
 }

@@ -41,6 +41,10 @@ pub struct Shape {
     pub nodes: u64,
     /// The nodes are spread over the sites in turn.
     pub sites: Vec<String>,
+    /// The site of each further node, which has no vote. A site with only such nodes is a port, and sends no writes.
+    pub read_replicas: Vec<String>,
+    /// Sets `policy.local_without_quorum`.
+    pub local_without_quorum: bool,
     /// Between any two sites.
     pub round_trip_ms: u32,
     /// Added between the sites' clients and every node.
@@ -60,6 +64,8 @@ impl Default for Shape {
         Self {
             nodes: 3,
             sites: ["lon", "man", "edi"].map(str::to_owned).to_vec(),
+            read_replicas: Vec::new(),
+            local_without_quorum: false,
             round_trip_ms: 0,
             client_round_trip_ms: 0,
             client_kbit_per_s: None,
@@ -82,11 +88,13 @@ pub struct Load {
     pub deadline_ms: u32,
     /// How long the load continues after the last recovery.
     pub settle_s: f64,
+    /// Searches accept data up to this age. A local cluster allows the same at every site.
+    pub accept_age_s: u32,
 }
 
 impl Default for Load {
     fn default() -> Self {
-        Self { writes_per_s: 10, searches_per_s: 10, reads_per_s: 5, deadline_ms: 1000, settle_s: 3.0 }
+        Self { writes_per_s: 10, searches_per_s: 10, reads_per_s: 5, deadline_ms: 1000, settle_s: 3.0, accept_age_s: 0 }
     }
 }
 
@@ -100,6 +108,12 @@ pub struct Objectives {
     pub search_p99_max_ms: Option<u32>,
     pub write_availability_min_percent: Option<f64>,
     pub search_availability_min_percent: Option<f64>,
+    /// Answers that are not "not fully searched", of all searches.
+    pub search_complete_min_percent: Option<f64>,
+    /// Complete answers from fresh data, of all searches.
+    pub search_fresh_min_percent: Option<f64>,
+    /// The longest time for which any node was silent or unready.
+    pub node_outage_max_s: Option<u32>,
     /// The share of a site's searches that one node answers.
     pub search_share_max_percent: Option<u32>,
     pub recovery_max_s: Option<u32>,
@@ -151,6 +165,8 @@ impl Scenario {
         within("cluster.nodes", cluster.nodes, 1..=7)?;
         within("the number of cluster.sites", cluster.sites.len() as u64, 1..=cluster.nodes)?;
         ensure!(BTreeSet::from_iter(&cluster.sites).len() == cluster.sites.len(), "cluster.sites names a site twice");
+        within("the number of cluster.read_replicas", cluster.read_replicas.len(), 0..=2)?;
+        within("load.accept_age_s", load.accept_age_s.into(), 0.0..=SECONDS_MAX)?;
         within("cluster.round_trip_ms", cluster.round_trip_ms, 0..=400)?;
         within("cluster.client_round_trip_ms", cluster.client_round_trip_ms, 0..=2000)?;
         cluster.client_kbit_per_s.map_or(Ok(()), |rate| within("cluster.client_kbit_per_s", rate, KBIT_PER_S))?;
@@ -168,6 +184,8 @@ impl Scenario {
         for (key, percent) in [
             ("objectives.write_availability_min_percent", objectives.write_availability_min_percent),
             ("objectives.search_availability_min_percent", objectives.search_availability_min_percent),
+            ("objectives.search_complete_min_percent", objectives.search_complete_min_percent),
+            ("objectives.search_fresh_min_percent", objectives.search_fresh_min_percent),
         ] {
             within(key, percent.unwrap_or_default(), 0.0..=100.0)?;
         }
@@ -223,6 +241,9 @@ mod tests {
             (fault("kind = 'kill'\ntarget = 'all'\ndelay_ms = 50"), "does not take the key delay_ms"),
             (fault("kind = 'slow'\ntarget = 'all'"), "needs the key delay_ms"),
             (fault("kind = 'restore'\ntarget = 'leader'"), "a restore needs target"),
+            (fault("kind = 'link'\ntarget = 'site:lon'"), "the kind link needs the key to"),
+            (fault("kind = 'link'\ntarget = 'all'\nto = 'leader'"), "must be site:NAME, node:ID or all"),
+            (fault("kind = 'slow'\ntarget = 'all'\ndelay_ms = 50\nloss_percent = 1"), "does not take the key loss"),
         ] {
             let error = format!("{:#}", Scenario::parse(&text).unwrap_err());
             assert!(error.contains(expected), "{text}: {error}");

@@ -43,7 +43,16 @@ impl Soak {
     /// Replaces the faults of `base` with random ones. They overlap only if its `[random]` table says so.
     pub fn scenario(&self, base: Scenario) -> anyhow::Result<Scenario> {
         within("--duration-s", self.duration_s, 15.0..=SECONDS_MAX)?;
-        for kind in [Kind::Replace, Kind::Restore, Kind::Overload, Kind::Flood, Kind::FallBehind] {
+        for kind in [
+            Kind::Replace,
+            Kind::Restore,
+            Kind::Overload,
+            Kind::Flood,
+            Kind::FallBehind,
+            Kind::Link,
+            Kind::SwitchMajority,
+            Kind::SiteLoss,
+        ] {
             ensure!(!self.kinds.contains(&kind), "a soak cannot repeat the kind {kind}: run its scenario instead");
         }
         ensure!(self.target != Some(Target::Each), "a soak cannot use the target each: choose another");

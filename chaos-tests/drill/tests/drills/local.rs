@@ -7,7 +7,7 @@ use std::{
     process::Command,
 };
 
-use alert_drill::recording::Recording;
+use alert_drill::recording::{Quality, Recording};
 use alert_harness::process::{LoopDisk, not_run};
 use alert_history::{Call, Change, Level, Operation, Outcome};
 
@@ -105,6 +105,29 @@ async fn distant_sites_survive_a_partition_and_a_restore() {
     let before_restore = writes.filter(|write| write.returned_us < Some(recording.faults[1].started_us));
     let fastest_us = before_restore.map(|write| write.returned_us.unwrap() - write.called_us).min().unwrap();
     assert!(fastest_us >= 40_000, "{fastest_us}");
+}
+
+#[tokio::test]
+async fn a_port_answers_from_older_data_while_its_link_is_cut() {
+    let workspace = Workspace::new();
+    let text = scenario("[cluster]\nread_replicas = ['dover']", &[("link", "site:dover", 8)]);
+    let text = text.replace("[load]", "[load]\naccept_age_s = 1800") + "to = 'all'\nboth_ways = true\n";
+    workspace.write("port.toml", &text);
+    workspace.run("run port.toml --out out", HELD, "bytes were delayed or held back").await;
+    let recording = Recording::load(&workspace.path("out")).unwrap();
+    let at_port = Vec::from_iter(recording.calls.iter().filter(|it| recording.sites[it.site] == "dover"));
+    assert!(at_port.iter().all(|it| it.error.is_none() && it.quality >= Quality::Older));
+    assert!(at_port.iter().any(|it| it.quality == Quality::Older));
+}
+
+#[tokio::test]
+async fn two_sites_switch_their_majority_and_recover_from_its_loss() {
+    let workspace = Workspace::new();
+    let head = "loses_quorum = true\n[cluster]\nsites = ['lon', 'man']\nread_replicas = ['man']";
+    for (kind, effect) in [("switch-majority", "became a read replica"), ("site-loss", "gave way to a new epoch")] {
+        workspace.write("two.toml", &scenario(head, &[(kind, "site:lon", 3)]));
+        workspace.run(&format!("run two.toml --out {kind}"), HELD, effect).await;
+    }
 }
 
 #[tokio::test]

@@ -42,6 +42,11 @@ const CHUNK_BYTES: usize = 64 * 1024;
 /// The same on a thin link.
 const PACKET_BYTES: usize = 4096;
 
+/// The payload of one TCP segment.
+const SEGMENT_BYTES: usize = 1448;
+/// Linux retransmits after this time plus a round trip.
+const RETRANSMISSION_MIN: Duration = Duration::from_millis(200);
+
 /// Chunks on their way over a slow link, at most.
 const CHUNKS_UNDER_WAY: usize = 256;
 
@@ -51,7 +56,61 @@ struct Faults {
     cut: BTreeSet<(u64, u64)>,
     late: BTreeMap<(u64, u64), Duration>,
     thin: BTreeMap<(u64, u64), Arc<Bandwidth>>,
+    impaired: Vec<Arc<Impaired>>,
     bytes: Arc<AtomicU64>,
+}
+
+/// What is wrong with some directed links. TCP hides a lost packet, so each fault shows as bytes that are late.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub struct Impairment {
+    pub is_cut: bool,
+    pub delay: Duration,
+    /// A lost packet arrives after a retransmission timeout, and holds back its connection until then.
+    pub loss_percent: f64,
+    /// All the links share it.
+    pub kbit_per_s: Option<u32>,
+    /// A larger packet is sent again in vain, and holds back its connection until the fault ends.
+    pub packet_bytes_max: Option<usize>,
+}
+
+/// An [`Impairment`] that is in place.
+#[derive(Debug)]
+pub struct Impaired {
+    links: BTreeSet<(u64, u64)>,
+    settings: Impairment,
+    bandwidth: Option<Bandwidth>,
+    /// Packets so far, which decide the losses.
+    packets: AtomicU64,
+    bytes: AtomicU64,
+}
+
+impl Impaired {
+    /// The bytes that it has delayed or held back.
+    pub fn affected_bytes(&self) -> u64 {
+        self.bytes.load(Ordering::Relaxed)
+    }
+
+    fn holds_back(&self, bytes: usize) -> bool {
+        self.settings.is_cut || self.settings.packet_bytes_max.is_some_and(|most| bytes > most)
+    }
+
+    /// Waits for the bandwidth, and returns the further delay of these bytes.
+    async fn send(&self, bytes: usize) -> Duration {
+        let Impairment { delay, loss_percent, kbit_per_s, .. } = self.settings;
+        if let Some(bandwidth) = &self.bandwidth {
+            bandwidth.send(bytes).await;
+        }
+        // The golden ratio spreads the losses evenly, without a period.
+        let is_lost = |_| {
+            let draw = self.packets.fetch_add(1, Ordering::Relaxed).wrapping_add(1).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+            100.0 * (draw as f64) < loss_percent * u64::MAX as f64
+        };
+        let has_loss = (0..bytes.div_ceil(SEGMENT_BYTES)).filter(|packet| is_lost(*packet)).count() > 0;
+        if self.holds_back(bytes) || has_loss || !delay.is_zero() || kbit_per_s.is_some() {
+            self.bytes.fetch_add(bytes as u64, Ordering::Relaxed);
+        }
+        if has_loss { 3 * delay + RETRANSMISSION_MIN } else { delay }
+    }
 }
 
 /// The capacity of one directed link. Its connections take turns.
@@ -73,8 +132,12 @@ impl Bandwidth {
 }
 
 impl Faults {
-    fn carries(&self, link: (u64, u64)) -> bool {
-        !self.cut.contains(&link)
+    fn carries(&self, link: (u64, u64), bytes: usize) -> bool {
+        !self.cut.contains(&link) && self.impairments(link).all(|it| !it.holds_back(bytes))
+    }
+
+    fn impairments(&self, link: (u64, u64)) -> impl Iterator<Item = &Arc<Impaired>> {
+        self.impaired.iter().filter(move |it| it.links.contains(&link))
     }
 }
 
@@ -187,6 +250,18 @@ impl Links {
         });
     }
 
+    /// Impairs these links, each given as (from, to), until [`Self::repair`].
+    pub fn impair(&self, links: BTreeSet<(u64, u64)>, settings: Impairment) -> Arc<Impaired> {
+        let bandwidth = settings.kbit_per_s.map(|kbit_per_s| Bandwidth { kbit_per_s, free_at: Instant::now().into() });
+        let impaired = Arc::new(Impaired { links, settings, bandwidth, packets: 0.into(), bytes: 0.into() });
+        self.faults.send_modify(|faults| faults.impaired.push(impaired.clone()));
+        impaired
+    }
+
+    pub fn repair(&self, impaired: &Arc<Impaired>) {
+        self.faults.send_modify(|faults| faults.impaired.retain(|it| !Arc::ptr_eq(it, impaired)));
+    }
+
     /// Neither hears the other.
     pub fn cut_both_ways(&self, one: u64, other: u64) {
         self.cut(one, other);
@@ -264,7 +339,7 @@ impl Proxy {
             };
             let (to, behind, faults) = (self.to, self.behind, self.faults.clone());
             connections.spawn(async move {
-                let both = |faults: &Faults| faults.carries((from, to)) && faults.carries((to, from));
+                let both = |faults: &Faults| faults.carries((from, to), 0) && faults.carries((to, from), 0);
                 if faults.subscribe().wait_for(both).await.is_err() {
                     return;
                 }
@@ -296,13 +371,18 @@ async fn take(mut from: OwnedReadHalf, chunks: mpsc::Sender<Chunk>, link: (u64, 
     let mut chunk = vec![0; CHUNK_BYTES];
     loop {
         let thin = faults.borrow().thin.get(&link).cloned();
-        let most = if thin.is_some() { PACKET_BYTES } else { CHUNK_BYTES };
+        let is_thin = thin.is_some() || faults.borrow().impairments(link).any(|it| it.bandwidth.is_some());
+        let most = if is_thin { PACKET_BYTES } else { CHUNK_BYTES };
         let count = from.read(&mut chunk[..most]).await.unwrap_or(0);
         faults.borrow().bytes.fetch_add(count as u64, Ordering::Relaxed);
         if let Some(bandwidth) = thin {
             bandwidth.send(count).await;
         }
-        let late = faults.borrow().late.get(&link).copied().unwrap_or_default();
+        let mut late = faults.borrow().late.get(&link).copied().unwrap_or_default();
+        let impairments = Vec::from_iter(faults.borrow().impairments(link).cloned());
+        for impaired in impairments {
+            late += impaired.send(count).await;
+        }
         if chunks.send((Instant::now() + late, chunk[..count].to_vec())).await.is_err() || count == 0 {
             return;
         }
@@ -317,7 +397,7 @@ async fn give(
 ) {
     while let Some((due, chunk)) = chunks.recv().await {
         sleep_until(due).await;
-        if faults.wait_for(|faults| faults.carries(link)).await.is_err() {
+        if faults.wait_for(|faults| faults.carries(link, chunk.len())).await.is_err() {
             return;
         }
         if chunk.is_empty() {
@@ -404,6 +484,24 @@ mod tests {
             faults.cut.insert((2, 1));
         });
         assert!(says_back(&mut stream, b"three").await, "the link of another node");
+    }
+
+    #[tokio::test]
+    async fn a_size_limit_holds_back_only_the_connection_with_a_large_packet_and_a_loss_is_late() {
+        let (before, faults, _serving) = echo().await;
+        let links = Links { faults, nodes: Nodes::default(), owners: Owners::default(), proxies: BTreeMap::new() };
+        let impair = |settings| links.impair([(CLIENTS, 1)].into(), settings);
+        let limit = impair(Impairment { packet_bytes_max: Some(100), ..Impairment::default() });
+        let (mut large, mut small) =
+            (TcpStream::connect(before).await.unwrap(), TcpStream::connect(before).await.unwrap());
+        assert!(!says_back(&mut large, &[7; 101]).await && says_back(&mut small, &[7; 100]).await);
+        assert_eq!(limit.affected_bytes(), 101);
+        links.repair(&limit);
+        assert!(hears(&mut large, &[7; 101]).await);
+
+        let loss = impair(Impairment { loss_percent: 5.0, ..Impairment::default() });
+        let delays = futures::future::join_all((0..1000).map(|_| loss.send(1))).await;
+        assert!((45..=55).contains(&delays.iter().filter(|it| **it == RETRANSMISSION_MIN).count()));
     }
 
     #[tokio::test]

@@ -62,7 +62,7 @@ pub use disk::LoopDisk;
 pub use faulty_disk::{Ailment, SickDisk};
 pub use http::{Answer, get};
 pub use hung_store::HungStore;
-pub use links::{CLIENTS, Links};
+pub use links::{CLIENTS, Impaired, Impairment, Links};
 pub use node::{FileFound, NodeProcess, State};
 pub use not_run::not_run;
 pub use scheduler_delay::{Standstill, Waited, processor_time};

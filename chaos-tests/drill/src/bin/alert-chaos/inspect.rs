@@ -21,7 +21,7 @@ pub fn list(only: Option<&str>) -> anyhow::Result<()> {
         return Ok(());
     }
     for (name, text) in SHIPPED {
-        say(format!("{name:<21}{}", Scenario::parse(text)?.description));
+        say(format!("{name:<22} {}", Scenario::parse(text)?.description));
     }
     Ok(())
 }

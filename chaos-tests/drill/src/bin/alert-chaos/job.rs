@@ -84,14 +84,13 @@ impl Job {
 
     /// Describes the cluster.
     pub fn cluster(&self) -> String {
-        let Shape { nodes, sites, round_trip_ms, .. } = &self.scenario.cluster;
-        match (&self.file, round_trip_ms) {
-            (Some(file), _) => format!("the existing cluster {}", file.cluster_id),
-            (None, 0) => format!("a local cluster of {nodes} nodes in {}", sites.join(", ")),
-            (None, _) => {
-                format!("a local cluster of {nodes} nodes in {}, round trip {round_trip_ms} ms", sites.join(", "))
-            }
+        let Shape { nodes, sites, read_replicas, round_trip_ms, .. } = &self.scenario.cluster;
+        if let Some(file) = &self.file {
+            return format!("the existing cluster {}", file.cluster_id);
         }
+        let replicas = String::from_iter(read_replicas.iter().map(|site| format!(", a read replica in {site}")));
+        let round_trip = if *round_trip_ms > 0 { format!(", round trip {round_trip_ms} ms") } else { String::new() };
+        format!("a local cluster of {nodes} nodes in {}{replicas}{round_trip}", sites.join(", "))
     }
 
     /// A recording without observations.

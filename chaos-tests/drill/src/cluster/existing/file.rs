@@ -126,6 +126,9 @@ impl ClusterFile {
     /// Why this file cannot inject a kind of fault; `None` if it can.
     pub fn missing(&self, kind: Kind) -> Option<String> {
         match self.faults.get(&kind) {
+            _ if matches!(kind, Kind::Link | Kind::SwitchMajority | Kind::SiteLoss) => {
+                Some("it needs a local cluster; cause it yourself during `alert-chaos watch`".to_owned())
+            }
             _ if kind == Kind::FallBehind => Some("it imports active alerts, so it needs a local cluster".to_owned()),
             None if kind.is_partner_load() => {
                 self.clients.partner.is_none().then(|| "the cluster file has no clients.partner".to_owned())

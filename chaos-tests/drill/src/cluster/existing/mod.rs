@@ -42,7 +42,7 @@ pub async fn connect(file: &ClusterFile) -> anyhow::Result<(Clients, Topology)> 
     let site = |name: String| {
         let [bureau, search] =
             [&file.clients.bureau, &file.clients.search].map(|path| client_of(file, path, Some(&name)));
-        anyhow::Ok(SiteClients { name, bureau: bureau?, search: search?, balanced: None })
+        anyhow::Ok(SiteClients { name, is_port: false, bureau: bureau?, search: search?, balanced: None })
     };
     let sites = topology.sites().into_iter().map(site).collect::<Result<_, _>>()?;
     let partner = file.clients.partner.as_ref().map(|path| {

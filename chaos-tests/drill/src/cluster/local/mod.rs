@@ -6,6 +6,7 @@
 mod busy;
 mod network;
 mod rebuild;
+mod two_sites;
 
 use std::{collections::BTreeMap, fs, path::Path, sync::Arc, time::Duration};
 
@@ -22,7 +23,7 @@ use self::{busy::BusyCores, network::Network};
 use super::{Clients, Injector, SiteClients, client};
 use crate::{
     load::{PARTNER_RUNTIME, flood_persons},
-    plan::Member,
+    plan::{Member, Topology},
     scenario::{Fault, Kind, Scenario},
 };
 
@@ -71,11 +72,14 @@ impl Local {
     /// Starts a cluster with the proxies, disks and clocks that the scenario needs.
     pub async fn start(scenario: &Scenario) -> anyhow::Result<Self> {
         let shape = &scenario.cluster;
-        let sites: Vec<&str> = shape.sites.iter().map(String::as_str).collect();
-        let cluster = LocalCluster::builder().nodes(shape.nodes).data_centres(&sites).write()?;
+        let planned = Topology::of_shape(shape).members;
+        let mut sites: Vec<&str> = planned.iter().map(|it| it.site.as_str()).collect();
+        // Without read replicas the list repeats, and the nodes of a site share an address.
+        sites.truncate(if shape.read_replicas.is_empty() { shape.sites.len() } else { planned.len() });
+        let cluster = LocalCluster::builder().nodes(planned.len() as u64).data_centres(&sites).write()?;
         let needs_proxies = shape.round_trip_ms + shape.client_round_trip_ms > 0
             || shape.client_kbit_per_s.is_some()
-            || scenario.uses(|kind| kind.is_network() || kind == Kind::FallBehind);
+            || scenario.uses(|kind| kind.is_network() || matches!(kind, Kind::FallBehind | Kind::Link));
         let network = if needs_proxies { Some(Network::of(&cluster, shape).await?) } else { None };
         let (stalls, disks, clocks, balancer, hung_store, busy) = Default::default();
         let mut local = Self {
@@ -91,7 +95,12 @@ impl Local {
             busy,
         };
         let nodes = local.cluster.nodes();
-        let members = nodes.iter().map(|node| Ok(node.config()?.raft_address())).collect::<anyhow::Result<Vec<_>>>()?;
+        // With `--rejoin`, the other nodes join as read replicas.
+        let members = nodes
+            .iter()
+            .take(shape.nodes as usize)
+            .map(|node| Ok(node.config()?.raft_address()))
+            .collect::<anyhow::Result<Vec<_>>>()?;
         for node in &nodes {
             local.equip(node)?;
             node.configure(|config| config.cluster.initial_members.clone_from(&members))?;
@@ -101,6 +110,10 @@ impl Local {
         local.cluster.start_all()?;
         for node in &nodes {
             node.wait_for_log("backup stored").await?;
+        }
+        for site in Topology::of_shape(shape).sites().into_iter().filter(|_| scenario.load.accept_age_s > 0) {
+            let request = pb::PutMaxAgeRequest { site, max_age_s: scenario.load.accept_age_s, context: None };
+            local.client("policy", None)?.put_max_age(request).await.context("failed to set the maximum age")?;
         }
         if shape.balancer {
             local.balancer = Some(Balancer::start_shipped(&local.cluster).await?);
@@ -141,6 +154,7 @@ impl Local {
     /// Gives a node that is not yet started the backup store, and its own disk and clock if a fault needs them.
     fn equip(&mut self, node: &NodeProcess) -> anyhow::Result<()> {
         self.configure_backups(node)?;
+        node.configure(|config| config.policy.local_without_quorum = self.scenario.cluster.local_without_quorum)?;
         if let Some(mib) = self.scenario.cluster.cache_mib {
             node.configure(|config| (config.storage.block_cache_mib, config.storage.write_buffer_mib) = (mib, mib))?;
             node.configure(|config| config.storage.snapshot_log_bytes = mib << 20)?;
@@ -173,6 +187,7 @@ impl Local {
             let balanced = self.balancer.as_ref().map(|it| anyhow::Ok([behind(it, "bureau")?, behind(it, "search")?]));
             anyhow::Ok(SiteClients {
                 name: name.clone(),
+                is_port: !self.scenario.cluster.sites.contains(name),
                 bureau: bureau?,
                 search: search?,
                 balanced: balanced.transpose()?,
@@ -187,7 +202,7 @@ impl Local {
             is_local: true,
             nodes: self.cluster.nodes(),
             operator: self.client("operator", None)?,
-            sites: self.scenario.cluster.sites.iter().map(site).collect::<Result<_, _>>()?,
+            sites: Topology::of_shape(&self.scenario.cluster).sites().iter().map(site).collect::<Result<_, _>>()?,
             partner: has_overload.then(partner).transpose()?,
             authority: AUTHORITY.to_owned(),
         })
@@ -271,9 +286,18 @@ impl Injector for Local {
             Kind::CpuBusy => {
                 Ok(BusyCores::start(fault.threads_per_core.unwrap_or_default()).map(|busy| self.busy = Some(busy))?)
             }
-            Kind::Replace | Kind::Wipe | Kind::Restore => rebuild::destroy(&nodes),
+            Kind::Link => {
+                let senders = Vec::from_iter(nodes.iter().map(|node| node.id()));
+                self.network.as_mut().context("the cluster has no proxies").map(|it| it.impair(&senders, fault))
+            }
+            Kind::SwitchMajority => self.switch_majority(targets).await,
+            Kind::Replace | Kind::Wipe | Kind::Restore | Kind::SiteLoss => rebuild::destroy(&nodes),
             Kind::Overload | Kind::Flood => unreachable!("the drill sends an overload itself"),
         }
+    }
+
+    fn affected_bytes(&self, fault: &Fault) -> u64 {
+        self.network.as_ref().map_or(0, |network| network.affected_bytes(fault))
     }
 
     async fn heal(&mut self, fault: &Fault, targets: &[Member]) -> anyhow::Result<()> {
@@ -281,6 +305,11 @@ impl Injector for Local {
         match fault.kind {
             Kind::Replace => return self.replace(targets).await,
             Kind::Restore => return self.restore(targets).await,
+            Kind::SiteLoss => return self.recover_without(targets).await,
+            Kind::SwitchMajority => return self.drain(&targets[0].site, true).await,
+            Kind::Link => {
+                return self.network.as_mut().context("the cluster has no proxies").map(|it| it.repair(fault));
+            }
             kind if kind.is_network() => return self.set_network_fault(targets, None),
             Kind::ClockJump => return nodes.iter().try_for_each(|node| self.clocks[&node.id()].set_offset(0)),
             Kind::DiskStall | Kind::SlowDisk | Kind::SlowAuditDisk => {

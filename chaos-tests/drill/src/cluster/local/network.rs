@@ -1,12 +1,19 @@
 //! The network of a local cluster: the delay between sites, and network faults. It needs no root.
 
-use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::Duration,
+};
 
 use alert_client::{ClientConfig, ClientTls, Connector};
-use alert_harness::process::{CLIENTS, Links, LocalCluster, NodeProcess, site_connector};
+use alert_harness::process::{CLIENTS, Impaired, Impairment, Links, LocalCluster, NodeProcess, site_connector};
 use parking_lot::Mutex;
 
-use crate::scenario::{Fault, Kind, Shape};
+use crate::{
+    plan::Topology,
+    scenario::{Fault, Kind, Shape, Target},
+};
 
 /// The link id of the first site's clients. Node ids are lower.
 const FIRST_SITE: u64 = 100;
@@ -23,18 +30,21 @@ pub(super) struct Network {
     routes: Routes,
     /// The active fault of each node.
     faults: BTreeMap<u64, Fault>,
+    /// The active faults of the kind `link`, once for each direction.
+    impaired: Vec<(Fault, Arc<Impaired>)>,
 }
 
 impl Network {
     /// For a cluster that is not yet started.
     pub async fn of(cluster: &LocalCluster, shape: &Shape) -> anyhow::Result<Self> {
-        let clients = (FIRST_SITE..).zip(shape.sites.iter().cloned().map(Some));
+        let clients = (FIRST_SITE..).zip(Topology::of_shape(shape).sites().into_iter().map(Some));
         let mut network = Self {
             links: Links::of(cluster).await?,
             shape: shape.clone(),
             sites: clients.chain([(CLIENTS, None)]).collect(),
             routes: Routes::default(),
             faults: BTreeMap::new(),
+            impaired: Vec::new(),
         };
         for node in cluster.nodes() {
             network.route_clients_to(&node).await?;
@@ -84,6 +94,44 @@ impl Network {
         self.faults.retain(|id, _| !nodes.contains(id));
         self.faults.extend(nodes.iter().filter_map(|id| Some((*id, fault?.clone()))));
         self.apply();
+    }
+
+    /// Injects a fault of the kind `link`. If its target is a site, the clients at both ends have the fault too.
+    pub fn impair(&mut self, nodes: &[u64], fault: &Fault) {
+        let of = |target: &Option<Target>| {
+            let is_named = |id: u64, site: &String| match target {
+                Some(Target::Site(name)) => site == name,
+                Some(Target::Node(node)) => id == *node,
+                _ => true,
+            };
+            let named = self.sites.iter().filter(|(id, site)| site.as_ref().is_some_and(|it| is_named(**id, it)));
+            BTreeSet::from_iter(named.map(|(id, _)| *id))
+        };
+        let is_site = matches!(fault.target, Some(Target::Site(_)));
+        let senders = if is_site { of(&fault.target) } else { nodes.iter().copied().collect() };
+        let receivers = BTreeSet::from_iter(
+            of(&fault.to).into_iter().filter(|id| !senders.contains(id) && (is_site || is_node(*id))),
+        );
+        let settings = Impairment {
+            is_cut: fault.is_cut(),
+            delay: Duration::from_millis(fault.delay_ms.unwrap_or(0).into()),
+            loss_percent: fault.loss_percent.unwrap_or(0.0),
+            kbit_per_s: fault.kbit_per_s,
+            packet_bytes_max: fault.packet_bytes_max.map(|bytes| bytes as usize),
+        };
+        let back = (fault.both_ways == Some(true)).then_some((&receivers, &senders));
+        for (from, to) in [(&senders, &receivers)].into_iter().chain(back) {
+            let links = from.iter().flat_map(|from| to.iter().map(|to| (*from, *to))).collect();
+            self.impaired.push((fault.clone(), self.links.impair(links, settings)));
+        }
+    }
+
+    pub fn affected_bytes(&self, fault: &Fault) -> u64 {
+        self.impaired.iter().filter(|(other, _)| other == fault).map(|(_, it)| it.affected_bytes()).sum()
+    }
+
+    pub fn repair(&mut self, fault: &Fault) {
+        self.impaired.extract_if(.., |(other, _)| other == fault).for_each(|(_, it)| self.links.repair(&it));
     }
 
     /// Sets every link from the sites and all active faults, so that healing one fault leaves the others in place.

@@ -1,6 +1,6 @@
 //! Faults that destroy nodes, and the operator's procedures that heal them: replacement and restore.
 
-use std::{fs, sync::Arc};
+use std::{ffi::OsStr, fs, sync::Arc};
 
 use alert_cluster_config::identity::first_id;
 use alert_harness::process::NodeProcess;
@@ -11,7 +11,7 @@ use crate::plan::Member;
 
 /// The backup store and its secret key, in the cluster's directory.
 pub(super) const STORE: &str = "backups";
-const KEY: &str = "backup.key";
+pub(super) const KEY: &str = "backup.key";
 
 /// Kills nodes and deletes their data.
 pub(super) fn destroy(nodes: &[Arc<NodeProcess>]) -> anyhow::Result<()> {
@@ -54,20 +54,31 @@ impl Local {
         let [store, key] = [STORE, KEY].map(|name| self.cluster.directory().join(name).display().to_string());
         let mut arguments = vec!["restore", "--from", &store, "--identity", &key];
         arguments.extend(proxies.iter().flat_map(|address| ["--ignore-address", address]));
-        let output = tokio::task::block_in_place(|| first.run_verb(&arguments))?;
-        ensure!(output.status.success(), "the restore failed: {}", String::from_utf8_lossy(&output.stderr).trim());
-        first.start()?;
-        first.wait_ready().await?;
-        let admin = self.cluster.client("operator")?.admin().at(first.client_address()?);
-        let loss = admin.status().await?.checks.into_iter().find(|check| check.name == "loss");
-        admin.accept_loss(&loss.context("the restored node reports no possible loss")?.detail).await?;
+        self.start_new_epoch(&first, &arguments).await?;
         for member in lost.iter().filter(|member| first_id(member.id) != old.node.id) {
             self.add_voter(&member.site).await?;
         }
         Ok(())
     }
 
-    async fn add_voter(&mut self, site: &str) -> anyhow::Result<()> {
+    /// Runs a restore or a recovery on a stopped node, starts it, and accepts the possible loss.
+    pub(super) async fn start_new_epoch(
+        &self,
+        node: &NodeProcess,
+        arguments: &[impl AsRef<OsStr>],
+    ) -> anyhow::Result<()> {
+        let output = tokio::task::block_in_place(|| node.run_verb(arguments))?;
+        let (verb, error) = (arguments[0].as_ref().display(), String::from_utf8_lossy(&output.stderr));
+        ensure!(output.status.success(), "alertd {verb} failed: {}", error.trim());
+        node.start()?;
+        node.wait_ready().await?;
+        let admin = self.cluster.client("operator")?.admin().at(node.client_address()?);
+        let loss = admin.status().await?.checks.into_iter().find(|check| check.name == "loss");
+        admin.accept_loss(&loss.context("the node reports no possible loss")?.detail).await?;
+        Ok(())
+    }
+
+    pub(super) async fn add_voter(&mut self, site: &str) -> anyhow::Result<()> {
         let node = self.cluster.write_node()?;
         self.prepare(&node, site).await?;
         node.start()?;
