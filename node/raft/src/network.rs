@@ -164,6 +164,7 @@ impl Network {
     }
 
     /// Fails while this node resigns from the term of `request`.
+    #[expect(clippy::result_large_err, reason = "openraft sets the type")]
     fn check_may_send(&self, request: &AppendEntriesRequest<TypeConfig>) -> Result<(), Error> {
         match self.delivery.is_silent(request.vote.leader_id.term) {
             true => Err(RPCError::Unreachable(Unreachable::from_string("this leader is stepping down"))),
@@ -210,6 +211,7 @@ impl PeerHandle {
     }
 
     /// A port gets one heartbeat at a time, and few. It is part of no quorum, so its last reply stands for the others.
+    #[expect(clippy::result_large_err, reason = "openraft sets the type")]
     fn heartbeat_to_port(&mut self, request: AppendEntriesRequest<TypeConfig>, interval: Duration) -> Appended {
         if let Some(Ok((reply, _))) = self.heartbeats.try_join_next() {
             self.port_accepts = matches!(reply, Ok(Ok(_)));

@@ -79,7 +79,7 @@ impl Api {
 
 fn explained(mut error: Box<ApiError>, why: &str) -> Box<ApiError> {
     if is_stale(&error) {
-        error.message = format!("{}; it serves no older data: {why}", error.message).into();
+        error.message = format!("{}; it serves no older data: {why}", error.message);
     }
     error
 }
