@@ -161,6 +161,9 @@ impl Replay<'_> {
                         return None;
                     }
                 };
+                // The nodes take the shortcuts, so this checks them.
+                let batch =
+                    Batch { proposals: batch.proposals.into_iter().flat_map(|it| it.into_plain()).collect(), ..batch };
                 match apply(&view, &mut caches, std::slice::from_ref(&batch)) {
                     Ok(effects) => {
                         let answers = effects.answers.iter().flatten();

@@ -126,6 +126,8 @@ impl NamedMutant {
     pub const RESIGNED_LEADER_CAMPAIGNS: Self = Self("resigned-leader-campaigns");
     /// The ranking of leaders ignores broken links.
     pub const REACH_IGNORED: Self = Self("reach-ignored");
+    /// A prepared command stores no time of expiry.
+    pub const PREPARED_NEVER_EXPIRES: Self = Self("prepared-never-expires");
 
     const ALL: &[Self] = &[
         Self::AUDIT_NOT_REPLICATED,
@@ -139,6 +141,7 @@ impl NamedMutant {
         Self::STALLED_LEADER_STAYS,
         Self::RESIGNED_LEADER_CAMPAIGNS,
         Self::REACH_IGNORED,
+        Self::PREPARED_NEVER_EXPIRES,
     ];
 
     /// True on a thread where it was planted.

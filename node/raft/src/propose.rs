@@ -3,7 +3,8 @@
 //! The first few in-flight entries are proposed without delay, so a single caller never waits. Further commands
 //! accumulate until the entry is full, an in-flight entry completes, or the oldest command reaches the batching delay.
 //! The commands of an entry share its cost: two passes through consensus on every node, an fsync and a write batch.
-//! With long round trips, the delay limit keeps several entries in flight.
+//! With long round trips, the delay limit keeps several entries in flight. It does not apply while a committed entry
+//! awaits the apply thread, because another would only queue behind it.
 //!
 //! Each command is encoded on its caller's task. An entry is the concatenation of those bytes.
 
@@ -11,7 +12,7 @@ use std::{
     collections::VecDeque,
     sync::{
         Arc, Mutex,
-        atomic::{AtomicU8, Ordering},
+        atomic::{AtomicU8, AtomicUsize, Ordering},
     },
     time::Duration,
 };
@@ -50,23 +51,26 @@ const GIVEN_UP: u8 = 2;
 /// One command in the queue.
 struct Waiting {
     encoded: Vec<u8>,
+    /// One, or the members of a group.
+    commands: usize,
     /// Since when it waits.
     since: Instant,
     /// Who moves it out of `QUEUED` decides: the queue (taken) or its caller (given up).
     state: Arc<AtomicU8>,
-    answer: oneshot::Sender<Result<Answer, ProposeError>>,
+    answer: oneshot::Sender<Result<Vec<Answer>, ProposeError>>,
 }
 
 #[derive(Default)]
 struct Queue {
     waiting: VecDeque<Waiting>,
+    commands: usize,
     bytes: usize,
     stopped: bool,
 }
 
 impl Queue {
     fn fills_an_entry(&self) -> bool {
-        self.waiting.len() >= ENTRY_COMMANDS_MAX || self.bytes >= ENTRY_BYTES_MAX
+        self.commands >= ENTRY_COMMANDS_MAX || self.bytes >= ENTRY_BYTES_MAX
     }
 }
 
@@ -79,6 +83,8 @@ pub struct Proposer {
     cluster: Arc<ClusterView>,
     takes: Gate,
     in_flight: Arc<watch::Sender<usize>>,
+    /// Those of them that are committed.
+    applying: Arc<AtomicUsize>,
     latency: Arc<parking_lot::Mutex<WriteLatency>>,
 }
 
@@ -95,7 +101,8 @@ impl Proposer {
     /// An empty queue; [`Proposer::run`] serves it.
     pub fn new(bounds: ProposalBounds, cluster: Arc<ClusterView>, takes: Gate) -> Self {
         let in_flight = Arc::new(watch::channel(0).0);
-        Self { queue: Arc::default(), wake: Arc::default(), bounds, cluster, takes, in_flight, latency: Arc::default() }
+        let (queue, wake, applying, latency) = Default::default();
+        Self { queue, wake, bounds, cluster, takes, in_flight, applying, latency }
     }
 
     /// Proposes one command and waits for its answer.
@@ -103,21 +110,31 @@ impl Proposer {
     /// # Errors
     /// See [`ProposeError`]: each says whether anything was proposed.
     pub async fn propose(&self, proposal: Proposal, deadline: Deadline) -> Result<Answer, ProposeError> {
+        self.propose_group(proposal, deadline).await?.pop().ok_or(ProposeError::MaybeApplied)
+    }
+
+    /// [`Self::propose`] with one answer for each member of a group.
+    pub(crate) async fn propose_group(
+        &self,
+        proposal: Proposal,
+        deadline: Deadline,
+    ) -> Result<Vec<Answer>, ProposeError> {
+        let commands = proposal.command.members().len();
         if let Some(hint) = self.cluster.hint() {
             return Err(ProposeError::NotLeader { hint: Some(hint) });
         }
         if !self.takes(&proposal.command) {
             let message = "this needs a newer release on every node; finish the upgrade first".into();
-            return Ok(Err(Rejection::Invalid { field_path: "command".into(), message }));
+            return Ok(vec![Err(Rejection::Invalid { field_path: "command".into(), message }); commands]);
         }
         let mut encoded = Vec::new();
         codec::encode_into(&proposal, &mut encoded);
         if encoded.len() > ENTRY_BYTES_MAX - ENTRY_HEAD_BYTES {
-            return Ok(Err(Rejection::LimitReached { what: "bytes of one change".into() }));
+            return Ok(vec![Err(Rejection::LimitReached { what: "bytes of one change".into() }); commands]);
         }
         let (sender, mut receiver) = oneshot::channel();
         let state = Arc::new(AtomicU8::new(QUEUED));
-        self.push(Waiting { encoded, since: Instant::now(), state: state.clone(), answer: sender })?;
+        self.push(Waiting { encoded, commands, since: Instant::now(), state: state.clone(), answer: sender })?;
         if let Ok(answered) = timeout_at(deadline, &mut receiver).await {
             // The queue ended with the command in an entry that was handed over.
             return answered.unwrap_or(Err(ProposeError::MaybeApplied));
@@ -158,12 +175,13 @@ impl Proposer {
         if queue.stopped {
             return Err(ProposeError::Stopped);
         }
-        let full = queue.waiting.len() >= self.bounds.queue_commands
+        let full = queue.commands >= self.bounds.queue_commands
             || (queue.bytes + waiting.encoded.len() > self.bounds.queue_bytes && !queue.waiting.is_empty());
         if full {
             return Err(ProposeError::Overloaded { retry_after: RETRY_AFTER });
         }
         let was_full = queue.fills_an_entry();
+        queue.commands += waiting.commands;
         queue.bytes += waiting.encoded.len();
         queue.waiting.push_back(waiting);
         // In between the queue's own timer is set already: waking it for every command would cost more than the command.
@@ -173,7 +191,7 @@ impl Proposer {
         Ok(())
     }
 
-    /// When the next entry is due, with so many under way; `None` while nothing waits or no more may be under way.
+    /// When the next entry is due, with so many under way; `None` while nothing waits, or one of them must complete first.
     fn due_at(&self, under_way: usize) -> Option<Instant> {
         if under_way >= self.bounds.entries_in_flight {
             return None;
@@ -181,25 +199,29 @@ impl Proposer {
         let queue = self.queue.lock().expect("held in this function only");
         let oldest = queue.waiting.front()?;
         let waits = under_way >= self.bounds.entries_overlapping && !queue.fills_an_entry();
-        Some(if waits { oldest.since + self.bounds.gather_max } else { oldest.since })
+        if !waits {
+            return Some(oldest.since);
+        }
+        (self.applying.load(Ordering::Relaxed) == 0).then(|| oldest.since + self.bounds.gather_max)
     }
 
     /// The next entry's commands; those whose caller has gone are dropped.
     fn gather(&self) -> Vec<Waiting> {
         let mut queue = self.queue.lock().expect("held in this function only");
         let mut taken: Vec<Waiting> = Vec::new();
-        let mut bytes = ENTRY_HEAD_BYTES;
+        let (mut commands, mut bytes) = (0, ENTRY_HEAD_BYTES);
         while let Some(next) = queue.waiting.front() {
-            if taken.len() == ENTRY_COMMANDS_MAX || bytes + next.encoded.len() > ENTRY_BYTES_MAX {
+            if commands >= ENTRY_COMMANDS_MAX || bytes + next.encoded.len() > ENTRY_BYTES_MAX {
                 break;
             }
             let Some(next) = queue.waiting.pop_front() else { break };
+            queue.commands -= next.commands;
             queue.bytes -= next.encoded.len();
             let gone = next.answer.is_closed();
             if gone || next.state.compare_exchange(QUEUED, TAKEN, Ordering::SeqCst, Ordering::SeqCst).is_err() {
                 continue;
             }
-            bytes += next.encoded.len();
+            (commands, bytes) = (commands + next.commands, bytes + next.encoded.len());
             taken.push(next);
         }
         taken
@@ -210,6 +232,7 @@ impl Proposer {
         let mut queue = self.queue.lock().expect("held in this function only");
         for command in commands.into_iter().rev() {
             command.state.store(QUEUED, Ordering::SeqCst);
+            queue.commands += command.commands;
             queue.bytes += command.encoded.len();
             queue.waiting.push_front(command);
         }
@@ -221,7 +244,7 @@ impl Proposer {
 
     fn gather_all(&self) -> Vec<Waiting> {
         let mut queue = self.queue.lock().expect("held in this function only");
-        queue.bytes = 0;
+        (queue.commands, queue.bytes) = (0, 0);
         queue.waiting.drain(..).collect()
     }
 
@@ -278,12 +301,20 @@ impl Proposer {
     async fn hand_over(&self, raft: &Consensus, commands: Vec<Waiting>) -> Option<BoxFuture<'static, Outcome>> {
         let parts = commands.iter().map(|command| command.encoded.as_slice());
         let entry = EncodedBatch(encode_batch(self.cluster.time_ms(), commands.len(), parts).into());
-        let (responder, answered) = ProgressResponder::<TypeConfig, ClientWriteResult<TypeConfig>>::complete_only();
+        let (responder, committed, answered) = ProgressResponder::<TypeConfig, ClientWriteResult<TypeConfig>>::new();
         if raft.client_write_ff(entry, Some(responder)).await.is_err() {
             fail(commands, &ProposeError::Stopped);
             return None;
         }
-        Some(Box::pin(async move { (commands, answered.await.ok()) }))
+        let applying = self.applying.clone();
+        Some(Box::pin(async move {
+            // An entry that is discarded has its outcome at once.
+            let _ = committed.await;
+            applying.fetch_add(1, Ordering::Relaxed);
+            let outcome = answered.await.ok();
+            applying.fetch_sub(1, Ordering::Relaxed);
+            (commands, outcome)
+        }))
     }
 }
 
@@ -300,11 +331,12 @@ fn fail(commands: Vec<Waiting>, error: &ProposeError) {
 fn settle((commands, outcome): Outcome) -> Option<Vec<Waiting>> {
     match outcome {
         Some(Ok(written)) => {
-            let answers = written.data.answers;
-            assert_eq!(answers.len(), commands.len(), "apply answers every command of an entry");
-            for (command, answer) in commands.into_iter().zip(answers) {
+            let mut answers = written.data.answers.into_iter();
+            let expected: usize = commands.iter().map(|it| it.commands).sum();
+            assert_eq!(answers.len(), expected, "apply answers every command of an entry");
+            for command in commands {
                 // A caller that has gone needs no answer.
-                let _ = command.answer.send(Ok(answer));
+                let _ = command.answer.send(Ok(answers.by_ref().take(command.commands).collect()));
             }
             None
         }
@@ -353,7 +385,8 @@ mod tests {
         let mut push = || {
             let (answer, caller) = oneshot::channel();
             callers.push(caller);
-            let waiting = Waiting { encoded: vec![1], since: Instant::now(), state: Arc::default(), answer };
+            let waiting =
+                Waiting { encoded: vec![1], commands: 1, since: Instant::now(), state: Arc::default(), answer };
             proposer.push(waiting).unwrap();
         };
         assert_eq!(proposer.due_at(0), None);
@@ -362,6 +395,8 @@ mod tests {
         assert_eq!(proposer.due_at(bounds.entries_overlapping - 1), Some(now));
         assert_eq!(proposer.due_at(bounds.entries_overlapping), Some(now + bounds.gather_max));
         assert_eq!(proposer.due_at(bounds.entries_in_flight), None);
+        proposer.applying.store(1, Ordering::Relaxed);
+        assert_eq!([1, 2].map(|under_way| proposer.due_at(under_way)), [Some(now), None]);
         (1..ENTRY_COMMANDS_MAX).for_each(|_| push());
         assert_eq!(proposer.due_at(bounds.entries_overlapping), Some(now));
         (0..44).for_each(|_| push());

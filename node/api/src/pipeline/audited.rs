@@ -57,16 +57,16 @@ impl Api {
         let carried = call.carried.get_or_init(|| {
             let (entry, is_whole) = (entry(linked), alert_of(&command).is_some() && !call.intent.initialized());
             let (at_ms, mut record) = (entry.at_ms, record_of(entry, &node.name));
-            // Each line of an import is a command, and would repeat the whole request.
+            // The lines of an import are in the command already.
             limit_request(
                 &mut record,
-                if matches!(command, Command::Import { .. }) { 0 } else { AUDIT_CARRIED_BYTES_MAX },
+                if matches!(command.kind(), Command::Import { .. }) { 0 } else { AUDIT_CARRIED_BYTES_MAX },
             );
             let is_whole = is_whole && record.asked_hash.is_empty();
             let record = pb::AuditRecord { attempt: is_whole.into(), ..record }.encode_to_vec();
             Carried { receipt: is_whole.then(|| Receipt(change_receipt(at_ms, &record))), record }
         });
-        let run = call.run.or(matches!(command, Command::Import { .. }).then_some(call.context.search_id));
+        let run = call.run.or(matches!(command.kind(), Command::Import { .. }).then_some(call.context.search_id));
         let command = match run.filter(|_| command.can_join_run() && self.store().has_runs()) {
             Some(run) => Command::InRun { run, command: Box::new(command) },
             None => command,
@@ -131,7 +131,7 @@ impl Api {
 
 /// The alert that the command changes, if that is known before it is applied.
 fn alert_of(command: &Command) -> Option<AlertId> {
-    match command {
+    match command.bare() {
         Command::Create { id, .. }
         | Command::Update { id, .. }
         | Command::Submit { id, .. }

@@ -14,7 +14,7 @@ use crate::{
 
 /// True for the commands that are refused while a disk is nearly full.
 fn adds_data(command: &Command) -> bool {
-    matches!(command, Command::Create { .. } | Command::Import { .. } | Command::PutAttachmentChunk { .. })
+    matches!(command.kind(), Command::Create { .. } | Command::Import { .. } | Command::PutAttachmentChunk { .. })
 }
 
 impl Api {
@@ -31,8 +31,22 @@ impl Api {
         {
             return Ok(Ok(Done { repeated: true, ..done }));
         }
-        let message =
-            format!("{shortage}, so new alerts, imports and attachments are refused; ask the operator to free space");
-        Err(ApiError::new(ErrorCode::DiskFull, message))
+        Err(disk_full(&shortage))
     }
+
+    /// The same for a group, with one answer for each of its commands.
+    pub(super) async fn propose_group_if_room(&self, call: &Call, proposal: Proposal) -> ApiResult<Vec<Answer>> {
+        if let Some(shortage) = adds_data(&proposal.command).then(|| self.store().disk_shortage()).flatten() {
+            return Err(disk_full(&shortage));
+        }
+        let proposal = Proposal { command: self.with_record(call, proposal.command).await?, ..proposal };
+        let _stage = call.trace.stage("replicate");
+        Ok(self.store().propose_group(proposal, call.deadline).await?)
+    }
+}
+
+fn disk_full(shortage: &str) -> Box<ApiError> {
+    let message =
+        format!("{shortage}, so new alerts, imports and attachments are refused; ask the operator to free space");
+    ApiError::new(ErrorCode::DiskFull, message)
 }

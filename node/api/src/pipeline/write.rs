@@ -201,14 +201,19 @@ impl Api {
         rules_revision: u64,
         command: impl Fn() -> Command,
     ) -> ApiResult<Result<Done, Rejection>> {
-        loop {
-            match self.propose_as(call, rules_revision, command()).await {
-                Err(error) if error.code == ErrorCode::Overloaded => {
-                    tokio::time::sleep(error.retry_after.unwrap_or(Duration::from_millis(10))).await;
-                }
-                other => return other,
-            }
-        }
+        patiently(|| self.propose_as(call, rules_revision, command())).await
+    }
+
+    /// The same for several commands, which travel as one. It needs `Store::has_groups`.
+    pub(crate) async fn propose_group(
+        &self,
+        call: &Call,
+        rules_revision: u64,
+        commands: impl Fn() -> Vec<Command>,
+    ) -> ApiResult<Vec<Result<Done, Rejection>>> {
+        let (caller, group) = (|| Some(call.caller().clone()), || Command::Group { commands: commands() });
+        let proposal = || Proposal { caller: caller(), request: None, rules_revision, command: group() };
+        patiently(|| self.propose_group_if_room(call, proposal())).await
     }
 
     /// The state as this node has it, for its rules. Decides nothing that apply does not decide again.
@@ -256,6 +261,18 @@ impl Api {
     #[doc(hidden)]
     pub fn new_id(&self) -> AlertId {
         self.host().id_at(self.host().clock.wall_ms())
+    }
+}
+
+/// Repeats `attempt` while the proposal queue is full.
+async fn patiently<T, F: Future<Output = ApiResult<T>>>(attempt: impl Fn() -> F) -> ApiResult<T> {
+    loop {
+        match attempt().await {
+            Err(error) if error.code == ErrorCode::Overloaded => {
+                tokio::time::sleep(error.retry_after.unwrap_or(Duration::from_millis(10))).await;
+            }
+            other => return other,
+        }
     }
 }
 

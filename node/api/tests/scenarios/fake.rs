@@ -234,6 +234,11 @@ impl Store for FakeStore {
         })
     }
 
+    fn has_groups(&self) -> bool {
+        let level = alert_core::state::read_command_level(&self.replicated.state.lock().0).unwrap();
+        level >= alert_core::state::command::Command::Group { commands: Vec::new() }.level()
+    }
+
     fn has_runs(&self) -> bool {
         alert_core::state::read_command_level(&self.replicated.state.lock().0).unwrap() >= alert_core::state::RUNS_LEVEL
     }

@@ -3,6 +3,7 @@
 //! Source: Regulation (EU) 2018/1862 Art. 53 to 55. All periods come from the retention rules; none is hard-coded.
 
 use prost_types::Timestamp;
+use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use super::{RuleSet, time};
@@ -104,13 +105,37 @@ fn rule<'a>(alert: &pb::Alert, rules: &'a RuleSet) -> &'a pb::RetentionRule {
 
 /// The end of the period that begins at `from_ms`: the longer period where the decision outlasts the ordinary one.
 fn period_end(alert: &pb::Alert, rules: &RuleSet, from_ms: u64) -> u64 {
-    let rule = rule(alert, rules);
-    let ordinary = time::add_months(from_ms, rule.period_months);
-    let decision_outlasts = decision_end(alert.core.as_ref()).is_some_and(|end| end > ordinary);
-    if decision_outlasts && rule.period_months_when_decision_lasts_longer > rule.period_months {
-        time::add_months(from_ms, rule.period_months_when_decision_lasts_longer)
-    } else {
-        ordinary
+    Limits::of(alert).period_end(rule(alert, rules), from_ms)
+}
+
+/// What a record itself says of its end.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Limits {
+    decision_ends_ms: Option<u64>,
+    requested_ms: Option<u64>,
+}
+
+impl Limits {
+    pub fn of(alert: &pb::Alert) -> Self {
+        Self {
+            decision_ends_ms: decision_end(alert.core.as_ref()),
+            requested_ms: time::field_ms(&requested_expiry(alert)),
+        }
+    }
+
+    /// [`expiry`] for a new alert without a parent. It may lie before `from_ms`.
+    pub fn first_expiry(self, rule: &pb::RetentionRule, from_ms: u64) -> u64 {
+        [self.decision_ends_ms, self.requested_ms].into_iter().flatten().fold(self.period_end(rule, from_ms), u64::min)
+    }
+
+    fn period_end(self, rule: &pb::RetentionRule, from_ms: u64) -> u64 {
+        let ordinary = time::add_months(from_ms, rule.period_months);
+        let decision_outlasts = self.decision_ends_ms.is_some_and(|end| end > ordinary);
+        if decision_outlasts && rule.period_months_when_decision_lasts_longer > rule.period_months {
+            time::add_months(from_ms, rule.period_months_when_decision_lasts_longer)
+        } else {
+            ordinary
+        }
     }
 }
 

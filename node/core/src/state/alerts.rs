@@ -114,6 +114,9 @@ pub(super) fn ends_ms(alert: &pb::Alert) -> Option<u64> {
     field_ms(&alert.lifecycle.as_ref()?.expires_at)
 }
 
+/// The `Header::change` of a first version.
+pub(super) const CREATE: &str = "create";
+
 /// A new version of an alert, before it is stored.
 pub(super) struct Draft {
     pub id: AlertId,

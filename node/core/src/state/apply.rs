@@ -7,8 +7,10 @@ use super::{
     commands::{hits, links, policy, sources},
     context::{Applied, Context, answered},
     due, feed, hash_check, level, loss,
+    outbox::Pending,
     requests::{self, Seen},
-    rules, runs,
+    rules,
+    runs::{self, Recorder},
     writer::{Caches, Writer},
 };
 use crate::alert::lifecycle::Step;
@@ -18,7 +20,7 @@ use crate::alert::lifecycle::Step;
 pub struct Effects {
     /// Every change, indexes, feed and counters included.
     pub writes: Vec<Write>,
-    /// One answer for each command of each batch.
+    /// One answer for each command of each batch, and for each member of a group.
     pub answers: Vec<Vec<Answer>>,
     /// The counters after the chunk.
     pub meta: Meta,
@@ -34,14 +36,9 @@ pub fn apply(base: &dyn View, caches: &mut Caches, batches: &[Batch]) -> Result<
         writer.meta.time_ms = writer.meta.time_ms.max(batch.proposed_at_ms);
         requests::expire(&mut writer)?;
         let mut batch_answers = Vec::with_capacity(batch.proposals.len());
-        let mut records = super::outbox::Pending::default();
+        let mut records = Pending::default();
         for proposal in &batch.proposals {
-            let revision = writer.meta.revision;
-            let answer = apply_one(&mut writer, proposal)?;
-            if let Ok(done) = &answer {
-                records.add(writer.view(), &proposal.command, revision, done)?;
-            }
-            batch_answers.push(answer);
+            apply_proposal(&mut writer, proposal, &mut records, &mut batch_answers)?;
         }
         records.store(&mut writer)?;
         answers.push(batch_answers);
@@ -50,34 +47,57 @@ pub fn apply(base: &dyn View, caches: &mut Caches, batches: &[Batch]) -> Result<
     Ok(Effects { writes, answers, meta })
 }
 
-fn apply_one(writer: &mut Writer<'_>, proposal: &Proposal) -> Result<Answer, ViewError> {
+/// Adds one answer for each member of the proposal.
+fn apply_proposal(
+    writer: &mut Writer<'_>,
+    proposal: &Proposal,
+    records: &mut Pending,
+    answers: &mut Vec<Answer>,
+) -> Result<(), ViewError> {
     let kept = match proposal.caller.as_ref().zip(proposal.request.as_ref()) {
         None => None,
         Some((caller, request)) => match requests::seen(writer.view(), caller, request)? {
-            Seen::Before(answer) => return Ok(answer),
+            Seen::Before(answer) => {
+                answers.extend(std::iter::repeat_n(answer, proposal.command.members().len()));
+                return Ok(());
+            }
             Seen::New(place) => Some((place, request)),
         },
     };
-    let answer = answered(match proposal.caller.as_ref().zip(proposal.command.run()) {
-        Some(run) => runs::record(writer, run, proposal.command.bare(), |writer| execute_proposal(writer, proposal)),
-        None => execute_proposal(writer, proposal),
-    })?;
+    let run = proposal.caller.as_ref().zip(proposal.command.run());
+    let mut run = run.map(|(caller, id)| Recorder::open(writer, caller, id)).transpose()?;
+    for command in proposal.command.members() {
+        let (revision, execute) =
+            (writer.meta.revision, |writer: &mut Writer<'_>| execute_member(writer, proposal, command));
+        let answer = answered(match &mut run {
+            Some(run) => run.record(writer, command.bare(), execute),
+            None => execute(writer),
+        })?;
+        if let Ok(done) = &answer {
+            records.add(writer.view(), &proposal.command, revision, done)?;
+        }
+        answers.push(answer);
+    }
+    run.map_or(Ok(()), |run| run.close(writer))?;
     // These two are proposed again under the same request id.
-    if let Some((place, request)) = kept
+    if let Some(((place, request), answer)) = kept.zip(answers.last())
         && !matches!(answer, Err(Rejection::RulesChanged | Rejection::NotFounded))
     {
-        requests::keep(writer, place, request, &answer)?;
+        requests::keep(writer, place, request, answer)?;
     }
-    Ok(answer)
+    Ok(())
 }
 
-fn execute_proposal(writer: &mut Writer<'_>, proposal: &Proposal) -> Applied {
+fn execute_member(writer: &mut Writer<'_>, proposal: &Proposal, command: &Command) -> Applied {
     let rules = writer.rules()?;
     execute_without_rules(writer, proposal).unwrap_or_else(|| {
         let rules = &rules.ok_or(Rejection::NotFounded)?;
         let rules_changed = proposal.rules_revision != writer.meta.rules_revision;
         let mut step = Context { writer, rules, caller: proposal.caller.as_ref(), rules_changed };
-        execute(&mut step, proposal.command.bare().clone())
+        match command.prepared().map(|it| it.execute(&mut step, command.bare())).transpose()?.flatten() {
+            Some(done) => Ok(done),
+            None => execute(&mut step, command.bare().clone()),
+        }
     })
 }
 
@@ -139,7 +159,10 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         Command::Site(command) => super::sites::execute(step, *command),
         Command::Due => due::earliest(step),
         Command::DueFirst { keys } => due::first(step, keys),
-        Command::Audited { command, .. } | Command::InRun { command, .. } => execute(step, *command),
+        Command::Audited { command, .. } | Command::InRun { command, .. } | Command::Prepared { command, .. } => {
+            execute(step, *command)
+        }
+        Command::Group { .. } => Err(ViewError("a group is inside another group".into()).into()),
         Command::Undo { run, id, by } => runs::undo::undo(step, run, id, &by),
         Command::PutChangeLimit { alerts } => runs::put_limit(step, alerts),
         Command::PutAgreement { agreement, expected_version } => {

@@ -15,7 +15,7 @@ use crate::{
 pub struct Batch {
     /// The leader's proposal for the time, milliseconds since 1970. The stamp is max(previous stamp, this).
     pub proposed_at_ms: u64,
-    /// At most `limits::ENTRY_COMMANDS_MAX`.
+    /// At most `limits::ENTRY_COMMANDS_MAX`. The members of a group count, but the last group may exceed that.
     pub proposals: Vec<Proposal>,
 }
 
@@ -37,6 +37,19 @@ pub struct Proposal {
     pub rules_revision: u64,
     /// What to do.
     pub command: Command,
+}
+
+impl Proposal {
+    /// Proposals with the same effect, none of which is prepared or a group.
+    #[doc(hidden)]
+    pub fn into_plain(self) -> Vec<Self> {
+        let Self { caller, request, rules_revision, command } = self;
+        command
+            .into_plain()
+            .into_iter()
+            .map(|command| Self { caller: caller.clone(), request, rules_revision, command })
+            .collect()
+    }
 }
 
 /// (session, sequence) of a caller, with a hash of what was asked.
@@ -220,12 +233,57 @@ pub enum Command {
     PutOfficerPolicy { policy: Option<Vec<u8>>, expected_version: u64 },
     /// The settings of sites, and the checks of their searches. Feature version 5.
     Site(Box<super::sites::SiteCommand>),
+    /// A `Create` or an `Import`, with what the leader has derived from its record.
+    Prepared { prepared: Box<super::prepared::Prepared>, command: Box<Command> },
+    /// The lines of one import message. They share the caller, the run and the audit record, and each has its own answer.
+    /// It has no request id.
+    Group { commands: Vec<Command> },
 }
 
 impl Command {
-    /// The command without its audit record and its run.
+    /// The command without its audit record, its run and what is prepared of it.
     pub fn bare(&self) -> &Self {
-        if let Self::Audited { command, .. } | Self::InRun { command, .. } = self { command.bare() } else { self }
+        match self {
+            Self::Audited { command, .. } | Self::InRun { command, .. } | Self::Prepared { command, .. } => {
+                command.bare()
+            }
+            bare => bare,
+        }
+    }
+
+    /// The commands of a group, or else this one. Each gets an answer.
+    #[doc(hidden)]
+    pub fn members(&self) -> &[Self] {
+        if let Self::Group { commands } = self.bare() { commands } else { std::slice::from_ref(self) }
+    }
+
+    /// The first of [`Self::members`], bare. All are of its kind.
+    #[doc(hidden)]
+    pub fn kind(&self) -> &Self {
+        self.members().first().unwrap_or(self).bare()
+    }
+
+    pub(super) fn prepared(&self) -> Option<&super::prepared::Prepared> {
+        match self {
+            Self::Audited { command, .. } | Self::InRun { command, .. } => command.prepared(),
+            Self::Prepared { prepared, .. } => Some(prepared),
+            _ => None,
+        }
+    }
+
+    fn into_plain(self) -> Vec<Self> {
+        let each = |inner: Box<Self>, wrap: &dyn Fn(Box<Self>) -> Self| {
+            inner.into_plain().into_iter().map(|command| wrap(Box::new(command))).collect()
+        };
+        match self {
+            Self::Audited { node_id, record, command } => {
+                each(command, &|command| Self::Audited { node_id, record: record.clone(), command })
+            }
+            Self::InRun { run, command } => each(command, &|command| Self::InRun { run, command }),
+            Self::Prepared { command, .. } => vec![*command],
+            Self::Group { commands } => commands.into_iter().flat_map(Self::into_plain).collect(),
+            plain => vec![plain],
+        }
     }
 
     pub(super) fn run(&self) -> Option<AlertId> {
@@ -238,7 +296,7 @@ impl Command {
 
     /// True if one call makes many such commands, which have one audit record.
     pub fn shares_record(&self) -> bool {
-        matches!(self.bare(), Self::Import { .. } | Self::Undo { .. })
+        matches!(self.kind(), Self::Import { .. } | Self::Undo { .. })
     }
 }
 

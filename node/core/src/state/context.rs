@@ -167,15 +167,15 @@ impl Context<'_, '_> {
 
     /// The caller may keep alerts of the owner that `alert` names.
     pub fn check_owner_named(&self, alert: &pb::Alert) -> Applied<()> {
-        let Some(caller) = self.caller else { return Ok(()) };
         let (party, authority) = owner_of(alert);
+        if self.may_keep(&party, authority) { Ok(()) } else { Err(Rejection::NotOwner.into()) }
+    }
+
+    pub fn may_keep(&self, party: &str, authority: &str) -> bool {
+        let Some(caller) = self.caller else { return true };
         // Only a gateway needs the rules, which are slower to consult.
-        let keeps = |viewer: Viewer| viewer.keeps(&party, authority);
-        if keeps(Viewer::new(caller.clone(), None)) || keeps(Viewer::of_authority(caller.clone(), None, self.rules)) {
-            Ok(())
-        } else {
-            Err(Rejection::NotOwner.into())
-        }
+        let keeps = |viewer: Viewer| viewer.keeps(party, authority);
+        keeps(Viewer::new(caller.clone(), None)) || keeps(Viewer::of_authority(caller.clone(), None, self.rules))
     }
 
     /// Leaves it to the leader to validate again when the rules have changed since it did: nodes of two releases would

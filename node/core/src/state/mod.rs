@@ -32,6 +32,8 @@ mod meta;
 mod migration;
 mod origin;
 pub mod outbox;
+#[doc(hidden)]
+pub mod prepared;
 pub mod preview;
 mod purposes;
 mod quota;

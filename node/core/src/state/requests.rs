@@ -59,6 +59,10 @@ fn floor_key(caller: &[u8; 16], session: &[u8; 16]) -> Vec<u8> {
     key(&[b"f", caller, session])
 }
 
+pub(super) fn is_floor_key(key: &[u8]) -> bool {
+    key.starts_with(b"f")
+}
+
 /// `('t', time, caller, session, sequence)`.
 fn time_key(at_ms: u64, answer_key: &[u8]) -> Vec<u8> {
     key(&[b"t", &at_ms.to_be_bytes(), &answer_key[1..]])

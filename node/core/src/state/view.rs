@@ -4,12 +4,12 @@
 use std::{
     collections::BTreeMap,
     ops::Bound,
-    sync::{Arc, OnceLock},
+    sync::{Arc, Mutex, OnceLock},
 };
 
 use thiserror::Error;
 
-use super::family::Family;
+use super::family::{self, Family};
 use crate::{alert::AlertId, search::names::NameIndex};
 
 /// A read that the engine could not serve, or bytes that do not decode. Never an answer: the node stops.
@@ -110,12 +110,24 @@ type Entries = BTreeMap<Vec<u8>, Option<Vec<u8>>>;
 pub struct Overlay<'a> {
     base: &'a dyn View,
     writes: BTreeMap<Family, Entries>,
+    /// What the base has under the keys that every command reads.
+    read: Mutex<BTreeMap<Family, Entries>>,
+}
+
+/// True for the few keys that most commands of a chunk read.
+fn is_read_often(family: Family, key: &[u8]) -> bool {
+    match family {
+        Family::Rules => key == family::APPROVAL_RULE,
+        Family::Sources => key.starts_with(family::RESTRICTED_SCOPES),
+        Family::Requests => super::requests::is_floor_key(key),
+        _ => false,
+    }
 }
 
 impl<'a> Overlay<'a> {
     /// An overlay without writes.
     pub fn new(base: &'a dyn View) -> Self {
-        Self { base, writes: BTreeMap::new() }
+        Self { base, writes: BTreeMap::new(), read: Mutex::default() }
     }
 
     /// Puts (`Some`) or deletes (`None`) one key.
@@ -136,6 +148,14 @@ impl View for Overlay<'_> {
     fn get(&self, family: Family, key: &[u8]) -> Result<Option<Vec<u8>>, ViewError> {
         match self.writes.get(&family).and_then(|entries| entries.get(key)) {
             Some(written) => Ok(written.clone()),
+            None if is_read_often(family, key) => {
+                let mut read = self.read.lock().expect("held in this block only");
+                let read = read.entry(family).or_default();
+                if let Some(value) = read.get(key) {
+                    return Ok(value.clone());
+                }
+                self.base.get(family, key).inspect(|value| _ = read.insert(key.into(), value.clone()))
+            }
             None => self.base.get(family, key),
         }
     }

@@ -14,6 +14,8 @@ use crate::{
     search::Normalisers,
 };
 
+const DECODED_LABELS_MAX: usize = 1024;
+
 /// What apply keeps in memory between batches. All of it follows from the state: it may be dropped at any time, and
 /// must be when another state is installed.
 #[derive(Debug, Default)]
@@ -22,6 +24,7 @@ pub struct Caches {
     pub(super) normalisers: Normalisers,
     /// Never iterated, so its order cannot show.
     labels: HashMap<Label, LabelId>,
+    decoded_labels: HashMap<Vec<u8>, Arc<Label>>,
     /// No answer to a request that is kept is older than this, in replicated milliseconds; `None` = not known.
     pub(super) requests_since_ms: Option<u64>,
     /// No session that is remembered has been silent since before this; `None` = not known.
@@ -32,6 +35,19 @@ impl Caches {
     /// Empty, on a node that has these normalisers.
     pub fn new(normalisers: Normalisers) -> Self {
         Self { normalisers, ..Self::default() }
+    }
+
+    pub(super) fn decode_label(&mut self, bytes: &[u8]) -> Result<Arc<Label>, ViewError> {
+        if let Some(label) = self.decoded_labels.get(bytes) {
+            return Ok(label.clone());
+        }
+        let label = Arc::new(Label::decode(bytes)?);
+        // A rejected command leaves its label here too, so they have a limit.
+        if self.decoded_labels.len() == DECODED_LABELS_MAX {
+            self.decoded_labels.clear();
+        }
+        self.decoded_labels.insert(bytes.into(), label.clone());
+        Ok(label)
     }
 
     /// Forgets everything that follows from the state.

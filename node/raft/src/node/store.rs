@@ -32,6 +32,21 @@ impl Store for RaftNode {
         Box::pin(self.0.reads.read(level, deadline))
     }
 
+    fn has_groups(&self) -> bool {
+        self.0.proposer.takes(&Command::Group { commands: Vec::new() })
+    }
+
+    fn propose_group(
+        &self,
+        proposal: Proposal,
+        deadline: Deadline,
+    ) -> BoxFuture<'_, Result<Vec<Answer>, ProposeError>> {
+        if self.health().has(Effect::RefuseCalls) {
+            return Box::pin(async { Err(ProposeError::NoLeader) });
+        }
+        Box::pin(self.0.proposer.propose_group(proposal, deadline))
+    }
+
     fn has_runs(&self) -> bool {
         self.0.proposer.takes(&Command::PutChangeLimit { alerts: 0 })
     }

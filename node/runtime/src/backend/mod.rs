@@ -185,6 +185,23 @@ pub trait Store: Send + Sync + 'static {
         false
     }
 
+    /// True if the cluster feature version has prepared commands and groups.
+    #[doc(hidden)]
+    fn has_groups(&self) -> bool {
+        false
+    }
+
+    /// [`Self::propose`] with one answer for each member of a group. By default they are proposed one by one.
+    #[doc(hidden)]
+    fn propose_group(
+        &self,
+        proposal: Proposal,
+        deadline: Deadline,
+    ) -> BoxFuture<'_, Result<Vec<Answer>, ProposeError>> {
+        let each = proposal.into_plain().into_iter().map(move |proposal| self.propose(proposal, deadline));
+        Box::pin(futures::future::try_join_all(each))
+    }
+
     /// A state that satisfies `level`.
     fn read(&self, level: Level, deadline: Deadline) -> BoxFuture<'_, Result<ReadHandle, ReadError>>;
 

@@ -10,7 +10,7 @@ use alert_core::{
         validate::{quality_flags, validate, validate_followed, validate_update},
     },
     pb,
-    state::{Origin, approval::refusal_to_edit, command::Command, exchange::is_followed},
+    state::{Origin, approval::refusal_to_edit, command::Command, exchange::is_followed, prepared},
 };
 use alert_runtime::limits::RECORD_BYTES_COPIED_UNCHECKED_MAX;
 use prost::Message;
@@ -27,16 +27,31 @@ use crate::{
     request::{call::Call, operations, operations::Operation},
 };
 
+/// A larger record is not prepared, so that a command never outgrows a log entry for that.
+const PREPARED_RECORD_BYTES_MAX: usize = 4096;
+
 /// A record in the form that the log carries, and what validation warned of.
 pub(crate) struct Prepared {
     /// Encoded, without what the store itself keeps.
     pub content: Vec<u8>,
     pub warnings: Vec<pb::Fault>,
+    /// Only from [`Api::prepare_new`].
+    pub shortcut: Option<prepared::Prepared>,
 }
 
 /// Checks a record under the rules of `here`, flags what it falls short of where its source may, and encodes its
 /// content. The id and the life cycle are the store's. `old`: the content that it replaces.
 pub(crate) fn prepare(alert: &pb::Alert, old: Option<&pb::Alert>, here: &Reading) -> Result<Prepared, Vec<pb::Fault>> {
+    let (alert, warnings) = checked(alert, old, here)?;
+    Ok(Prepared { content: alert.encode_to_vec(), warnings, shortcut: None })
+}
+
+/// The record of [`prepare`] before it is encoded, with its warnings.
+fn checked<'a>(
+    alert: &'a pb::Alert,
+    old: Option<&pb::Alert>,
+    here: &Reading,
+) -> Result<(Cow<'a, pb::Alert>, Vec<pb::Fault>), Vec<pb::Fault>> {
     let faults = match old {
         None => {
             let mut faults = validate(alert, &here.rules, here.now_ms);
@@ -62,7 +77,7 @@ pub(crate) fn prepare(alert: &pb::Alert, old: Option<&pb::Alert>, here: &Reading
     {
         core.quality_flags.extend(flags);
     }
-    Ok(Prepared { content: own.encode_to_vec(), warnings: faults })
+    Ok((own, faults))
 }
 
 /// The record with canonical codes. A record beyond a size limit is not copied: validation refuses it anyway, and it
@@ -109,6 +124,15 @@ pub(super) fn refuse(faults: Vec<pb::Fault>) -> Box<ApiError> {
 }
 
 impl Api {
+    /// [`prepare`] for a new alert. It also interprets the record, once for all nodes.
+    pub(super) fn prepare_new(&self, alert: &pb::Alert, here: &Reading) -> Result<Prepared, Vec<pb::Fault>> {
+        let (alert, warnings) = checked(alert, None, here)?;
+        let content = alert.encode_to_vec();
+        let has_room = content.len() <= PREPARED_RECORD_BYTES_MAX && self.store().has_groups();
+        let shortcut = has_room.then(|| prepared::Prepared::of(&alert, &here.rules, here.normaliser)).flatten();
+        Ok(Prepared { content, warnings, shortcut })
+    }
+
     /// The canonical form of a record that is identified by its source and reference.
     pub(super) fn canonical_record<'a>(
         &self,
@@ -141,8 +165,9 @@ impl Judge for pb::CreateRequest {
     fn judge(&self, api: &Api, here: &Reading) -> Judged {
         let alert = required(&self.alert)?;
         let alert = api.canonical_record(here, Cow::Borrowed(alert))?;
-        let Prepared { content, warnings } = prepare(&alert, None, here).map_err(refuse)?;
-        Ok((Command::Create { id: api.new_id(), alert: content, as_draft: self.as_draft }, warnings))
+        let Prepared { content, warnings, shortcut } = api.prepare_new(&alert, here).map_err(refuse)?;
+        let command = Command::Create { id: api.new_id(), alert: content, as_draft: self.as_draft };
+        Ok((prepared::Prepared::around(shortcut.filter(|_| !self.as_draft), command), warnings))
     }
 }
 
@@ -202,7 +227,7 @@ pub(super) fn prepare_update(api: &Api, here: &Reading, id: AlertId, alert: &Opt
 impl Judge for pb::UpdateRequest {
     fn judge(&self, api: &Api, here: &Reading) -> Judged {
         let id = parse_id("alert.id", &required(&self.alert)?.id)?;
-        let Prepared { content, warnings } = prepare_update(api, here, id, &self.alert)?;
+        let Prepared { content, warnings, .. } = prepare_update(api, here, id, &self.alert)?;
         Ok((Command::Update { id, expected_version: self.expected_version, alert: content }, warnings))
     }
 }

@@ -7,7 +7,8 @@ use alert_core::{
     alert::{Sight, attachment, lifecycle::is_over, validate::validate_restriction},
     pb,
     state::{
-        command::{Command, Done, Outcome, Rejection},
+        command::{Answer, Command, Done, Outcome, Rejection},
+        prepared::Prepared,
         read_source,
     },
 };
@@ -15,7 +16,7 @@ use alert_runtime::{
     limits::{IMPORT_LINES_IN_FLIGHT, IMPORT_LINES_PER_MESSAGE_MAX, IMPORT_MESSAGES_IN_FLIGHT},
     seam::Lane,
 };
-use futures::{StreamExt, TryStreamExt, stream};
+use futures::{FutureExt, StreamExt, TryStreamExt, future::ready, stream};
 use prost::Message;
 use tonic::{Request, Response, Streaming};
 
@@ -31,6 +32,9 @@ use crate::{
     request::{call::Call, operations, operations::Operation},
     services::Reply,
 };
+
+/// A group leaves room in its log entry for other writes.
+const GROUP_BYTES_MAX: usize = alert_core::limits::ENTRY_BYTES_MAX / 2;
 
 impl Api {
     /// Works on several messages at once; a slow store holds the stream back.
@@ -77,8 +81,16 @@ impl Operate for pb::ImportRequest {
         let checked = api.host().run(Lane::Read, move || {
             lines.into_iter().map(|line| Checked::new(&checker, line, &here)).collect::<ApiResult<Vec<_>>>()
         });
-        let mut results: Vec<(pb::ImportOutcome, Option<Done>)> = stream::iter(checked.await?.into_iter().enumerate())
-            .map(|(at, checked)| Box::pin(api.import_line(call, rules_revision, checked, &self.lines[at])))
+        let checked = checked.await?;
+        let answers = api.import_in_groups(call, rules_revision, &checked).await?;
+        let lines = checked.into_iter().zip(answers).enumerate();
+        let mut results: Vec<(pb::ImportOutcome, Option<Done>)> = stream::iter(lines)
+            .map(|(at, (checked, answer))| match answer {
+                None | Some(Err(Rejection::RulesChanged)) => {
+                    Box::pin(api.import_line(call, rules_revision, checked, &self.lines[at])).left_future()
+                }
+                Some(answer) => ready(Ok(result_of(self.lines[at].line, answer, checked.faults))).right_future(),
+            })
             .buffer_unordered(IMPORT_LINES_IN_FLIGHT)
             .try_collect()
             .await?;
@@ -108,12 +120,18 @@ struct Checked {
     content: Option<Vec<u8>>,
     /// As `Command::Import` has it.
     line_hash: u64,
+    shortcut: Option<Prepared>,
     faults: Vec<pb::Fault>,
 }
 
 impl Checked {
+    fn command(&self, api: &Api) -> Option<Command> {
+        let command = Command::Import { id: api.new_id(), alert: self.content.clone()?, line_hash: self.line_hash };
+        Some(Prepared::around(self.shortcut.clone(), command))
+    }
+
     fn new(api: &Api, line: pb::ImportLine, here: &Reading) -> ApiResult<Self> {
-        let refused = |faults| Ok(Self { content: None, line_hash: 0, faults });
+        let refused = |faults| Ok(Self { content: None, line_hash: 0, shortcut: None, faults });
         let Some(sent) = line.alert else {
             return refused(vec![fault("alert", "REQUIRED", "the record is required")]);
         };
@@ -129,16 +147,18 @@ impl Checked {
         let held = read_source(&*here.handle.view, alert)?;
         let held = held.map(|id| api.find(here, id)).transpose()?.flatten().filter(|seen| seen.sight == Sight::Owner);
         let old = held.map(|seen| seen.stored.to_alert()).transpose()?;
-        let prepared = prepare(alert, old.as_ref(), here).and_then(|mut prepared| {
-            if old.is_none() {
+        let prepared = match &old {
+            Some(old) => prepare(alert, Some(old), here),
+            None => api.prepare_new(alert, here).and_then(|mut prepared| {
                 let (content, warnings) = restrictions(alert, here)?;
+                prepared.shortcut.take_if(|_| !content.is_empty());
                 prepared.content.extend(content);
                 prepared.warnings.extend(warnings);
-            }
-            Ok(prepared)
-        });
+                Ok(prepared)
+            }),
+        };
         match prepared {
-            Ok(prepared) => Ok(Self { content: Some(prepared.content), line_hash, faults: prepared.warnings }),
+            Ok(it) => Ok(Self { content: Some(it.content), line_hash, shortcut: it.shortcut, faults: it.warnings }),
             Err(faults) => refused(faults),
         }
     }
@@ -146,10 +166,10 @@ impl Checked {
 
 impl Judge for pb::ImportLine {
     fn judge(&self, api: &Api, here: &Reading) -> Judged {
-        let Checked { content, line_hash, faults } = Checked::new(api, self.clone(), here)?;
-        match content {
-            Some(alert) => Ok((Command::Import { id: api.new_id(), alert, line_hash }, faults)),
-            None => Err(ApiError::faulty(ErrorCode::RecordInvalid, faults)),
+        let checked = Checked::new(api, self.clone(), here)?;
+        match checked.command(api) {
+            Some(command) => Ok((command, checked.faults)),
+            None => Err(ApiError::faulty(ErrorCode::RecordInvalid, checked.faults)),
         }
     }
 }
@@ -179,6 +199,36 @@ fn hash_of(alert: &pb::Alert) -> u64 {
 }
 
 impl Api {
+    /// Proposes the valid lines together, and returns the answer to each line that it has proposed.
+    async fn import_in_groups(
+        &self,
+        call: &Call,
+        rules_revision: u64,
+        lines: &[Checked],
+    ) -> ApiResult<Vec<Option<Answer>>> {
+        if !self.store().has_groups() {
+            return Ok(vec![None; lines.len()]);
+        }
+        let (mut answers, mut rest) = (Vec::with_capacity(lines.len()), lines);
+        while !rest.is_empty() {
+            let mut bytes = 0;
+            let fits = |line: &&Checked| {
+                bytes +=
+                    line.content.as_ref().map_or(0, Vec::len) + line.shortcut.as_ref().map_or(0, Prepared::bytes_max);
+                bytes <= GROUP_BYTES_MAX
+            };
+            let group;
+            (group, rest) = rest.split_at(rest.iter().take(IMPORT_LINES_IN_FLIGHT).take_while(fits).count().max(1));
+            let commands = || group.iter().filter_map(|line| line.command(self)).collect();
+            let mut given = match group.iter().any(|line| line.content.is_some()) {
+                true => self.propose_group(call, rules_revision, commands).await?.into_iter(),
+                false => Vec::new().into_iter(),
+            };
+            answers.extend(group.iter().map(|line| line.content.as_ref().and_then(|_| given.next())));
+        }
+        Ok(answers)
+    }
+
     /// Proposes one line. An error here is the node's, not the line's: it ends the message, which may be sent again.
     async fn import_line(
         &self,
@@ -188,10 +238,8 @@ impl Api {
         line: &pb::ImportLine,
     ) -> ApiResult<(pb::ImportOutcome, Option<Done>)> {
         let answer = loop {
-            let Some(content) = &checked.content else { return Ok((rejected(line.line, checked.faults), None)) };
-            let command =
-                || Command::Import { id: self.new_id(), alert: content.clone(), line_hash: checked.line_hash };
-            match self.propose_patiently(call, rules_revision, command).await {
+            let Some(command) = checked.command(self) else { return Ok((rejected(line.line, checked.faults), None)) };
+            match self.propose_patiently(call, rules_revision, || command.clone()).await {
                 // New rules have overtaken the line: it is judged by them.
                 Ok(Err(Rejection::RulesChanged)) => {
                     let here = Box::pin(self.here(call)).await?;
@@ -201,9 +249,13 @@ impl Api {
                 other => break other?,
             }
         };
-        let done = answer.as_ref().ok().cloned();
-        Ok((outcome_of(line.line, answer.map_err(Into::into), checked.faults), done))
+        Ok(result_of(line.line, answer, checked.faults))
     }
+}
+
+fn result_of(line: u64, answer: Answer, warnings: Vec<pb::Fault>) -> (pb::ImportOutcome, Option<Done>) {
+    let done = answer.as_ref().ok().cloned();
+    (outcome_of(line, answer.map_err(Into::into), warnings), done)
 }
 
 fn rejected(line: u64, faults: Vec<pb::Fault>) -> pb::ImportOutcome {

@@ -15,4 +15,5 @@ pub mod range;
 pub mod signature;
 
 pub use derive::{IndexInput, derive};
+pub(crate) use derive::{IndexKeys, Placement};
 pub use key::prefix_length;

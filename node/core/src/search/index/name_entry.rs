@@ -2,9 +2,14 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{IndexInput, form::NameForm};
+use super::{
+    IndexInput,
+    form::{NameForm, name_forms},
+};
 use crate::{
     alert::LabelId,
+    pb,
+    search::Normaliser,
     search::normalise::{
         country::Country,
         date::BirthDate,
@@ -56,19 +61,25 @@ pub enum Origin {
 impl NameEntry {
     /// `None` for an alert without names.
     pub fn of(input: &IndexInput<'_>) -> Option<Self> {
-        let mut identities: Vec<EntryIdentity> = Vec::new();
-        for NameForm { tokens, dates, traits, is_generated } in input.forms() {
-            let origin = if is_generated { Origin::Generated } else { Origin::Source };
-            let retyped = retyped::name(&tokens, tokens.iter().map(|token| token.original.as_str()));
-            let names = [(origin, text(&tokens))].into_iter().chain(retyped.map(|name| (Origin::Retyped, text(&name))));
-            match identities.last_mut() {
-                Some(last) if last.traits == traits && last.dates == dates[..] => last.names.extend(names),
-                _ => identities.push(EntryIdentity { traits, dates: dates.into_vec(), names: names.collect() }),
-            }
-        }
+        let identities = identities(input.alert, input.normaliser);
         let IndexInput { label, priority, created_at_ms, .. } = *input;
         (!identities.is_empty()).then_some(Self { label, priority, created_at_ms, identities })
     }
+}
+
+pub(super) fn identities(alert: &pb::Alert, normaliser: Normaliser) -> Vec<EntryIdentity> {
+    let mut identities: Vec<EntryIdentity> = Vec::new();
+    let forms = alert.identities.iter().flat_map(|section| name_forms(section, normaliser));
+    for NameForm { tokens, dates, traits, is_generated } in forms {
+        let origin = if is_generated { Origin::Generated } else { Origin::Source };
+        let retyped = retyped::name(&tokens, tokens.iter().map(|token| token.original.as_str()));
+        let names = [(origin, text(&tokens))].into_iter().chain(retyped.map(|name| (Origin::Retyped, text(&name))));
+        match identities.last_mut() {
+            Some(last) if last.traits == traits && last.dates == dates[..] => last.names.extend(names),
+            _ => identities.push(EntryIdentity { traits, dates: dates.into_vec(), names: names.collect() }),
+        }
+    }
+    identities
 }
 
 fn text(tokens: &[Token]) -> String {

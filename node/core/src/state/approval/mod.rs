@@ -58,11 +58,17 @@ fn category<'a>(alert: &'a pb::Alert, rules: &'a RuleSet) -> &'a str {
 /// True if a caller writes, and the rule covers one of these versions.
 fn applies(step: &Context<'_, '_>, versions: &[Option<&pb::Alert>]) -> Result<bool, ViewError> {
     let (rule, rules) = (read_rule(step.writer.view())?, step.rules);
-    let covers = |alert: &&pb::Alert| {
-        rule.iter().any(|it| rules.resolve(lists::CATEGORY, it) == category(alert, rules))
-            && owner_of(alert).0 == rules.home()
+    let is_covered = |alert: &&pb::Alert| {
+        let category = alert.core.as_ref().and_then(|core| core.category.as_ref());
+        covers(&rule, rules, category.map_or("", |code| &code.value), &owner_of(alert).0)
     };
-    Ok(step.caller.is_some() && versions.iter().flatten().any(covers))
+    Ok(step.caller.is_some() && versions.iter().flatten().any(is_covered))
+}
+
+/// True if `rule` covers the alerts with this category and this owner.
+pub(super) fn covers(rule: &BTreeSet<String>, rules: &RuleSet, category: &str, party: &str) -> bool {
+    let resolved = |category| rules.resolve(lists::CATEGORY, category);
+    rule.iter().any(|it| resolved(it) == resolved(category)) && party == rules.home()
 }
 
 /// The parts of an alert that an approval covers. It removes the descriptive fields, so that a new field is covered.

@@ -83,6 +83,18 @@ pub(in crate::state) fn note_alert(
     Ok(())
 }
 
+/// [`note_alert`] for a new alert that is in force, and does not look like a followed one.
+pub(in crate::state) fn note_new_alert(
+    state: &mut Overlay<'_>,
+    id: AlertId,
+    label: LabelId,
+    created_ms: u64,
+    expires_ms: u64,
+) -> Result<(), ViewError> {
+    Listed { label, created_ms, ended_ms: None, expires_ms: Some(expires_ms), is_mirrored: false }
+        .write(state, id, true)
+}
+
 /// Moves the expiry of a record that has just joined a followed alert's lineage.
 pub(in crate::state) fn note_mirrored(state: &mut Overlay<'_>, id: AlertId, loaded: &Loaded) -> Result<(), ViewError> {
     let listed = Listed::of(state, id, loaded)?;

@@ -24,7 +24,7 @@ pub use aliases::read_aliased;
 pub use counts::{AlertEvent, count_alerts, count_events};
 pub use hits::{HitEvent, scan_hit_events};
 pub(super) use {
-    alerts::{note_alert, note_mirrored},
+    alerts::{note_alert, note_mirrored, note_new_alert},
     hits::{hit_lists, note_hit},
     merge::Merged,
 };

@@ -50,6 +50,10 @@ pub(in crate::state) struct SourceEntry {
 }
 
 impl SourceEntry {
+    pub fn live(id: AlertId, source_version: u64, line_hash: u64) -> Self {
+        Self { id, source_version, live: true, line_hash }
+    }
+
     /// What a source says of an alert that it told of before is newer than that. Without versions it is so when its line is
     /// another one than last time, as long as the alert lives: what was changed here since then is no reason to undo it.
     fn is_news(&self, source_version: u64, line_hash: u64) -> bool {
@@ -276,7 +280,7 @@ impl Context<'_, '_> {
             }
         }
         inherited.note(self.writer, id)?;
-        let draft = Draft { id, content, alert, state, change: "create", by: self.caller.cloned() };
+        let draft = Draft { id, content, alert, state, change: alerts::CREATE, by: self.caller.cloned() };
         alerts::store(self.writer, self.rules, None, draft)?;
         self.hold(id, held)?;
         self.done_as_stored(id, Outcome::Created)
@@ -429,7 +433,7 @@ impl Context<'_, '_> {
     /// Where nothing is known of the source yet.
     pub fn insert_source(&mut self, id: AlertId, alert: &pb::Alert, line_hash: u64) {
         if let Some(key) = source_key(alert) {
-            let entry = SourceEntry { id, source_version: source_version(alert), live: true, line_hash };
+            let entry = SourceEntry::live(id, source_version(alert), line_hash);
             self.writer.insert(Family::Sources, key, codec::encode(&entry));
         }
     }
@@ -508,7 +512,7 @@ fn with_id(content: &[u8], id: AlertId) -> Applied<Vec<u8>> {
     Ok(kept)
 }
 
-fn source_key(alert: &pb::Alert) -> Option<Vec<u8>> {
+pub(crate) fn source_key(alert: &pb::Alert) -> Option<Vec<u8>> {
     let source = alert.core.as_ref()?.source.as_ref().filter(|source| !source.reference.is_empty())?;
     let (party, authority) = owner_of(alert);
     Some(family::source(&party, authority, &source.system, &source.reference))

@@ -31,7 +31,10 @@ pub(super) struct Scope {
 
 impl Scope {
     pub fn of(alert: &pb::Alert, rules: &RuleSet) -> Self {
-        let Origin { party, authority, system } = Origin::of(alert);
+        Self::of_origin(Origin::of(alert), rules)
+    }
+
+    pub fn of_origin(Origin { party, authority, system }: Origin, rules: &RuleSet) -> Self {
         let authority = if party == rules.home() { authority } else { String::new() };
         Self { party, authority, source: system.to_ascii_uppercase() }
     }

@@ -50,6 +50,12 @@ pub fn has_inherited(view: &dyn View, id: AlertId, version: u64) -> Result<bool,
     Ok(entry.inherited_in == Some(version) || reviews::read(view, id)?.is_some_and(|it| it.blocked_like.is_some()))
 }
 
+/// False if a new alert with this label certainly inherits no restriction.
+pub(super) fn may_inherit(view: &dyn View, label: &crate::alert::Label, rules: &RuleSet) -> Result<bool, ViewError> {
+    let (party, authority, system) = (label.owner_party.clone(), label.owner_authority.clone(), label.source.clone());
+    Scope::of_origin(super::Origin { party, authority, system }, rules).is_used(view)
+}
+
 /// For each stored version of an alert.
 pub(super) fn note_version(
     writer: &mut Writer<'_>,

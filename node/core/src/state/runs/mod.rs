@@ -108,49 +108,67 @@ impl Command {
     pub fn can_join_run(&self) -> bool {
         use Command::{Cancel, Create, Extend, Import, PutSourceGap, Update};
         matches!(
-            self,
+            self.kind(),
             Import { .. } | Create { .. } | Update { .. } | Cancel { .. } | Extend { .. } | PutSourceGap { .. }
         )
     }
 }
 
-/// Records what `execute`, which applies `command`, changes.
-pub(super) fn record(
-    writer: &mut Writer<'_>,
-    (caller, id): (&Caller, AlertId),
-    command: &Command,
-    execute: impl FnOnce(&mut Writer<'_>) -> Applied,
-) -> Applied {
-    let (before, started_ms) = (writer.meta.revision, writer.meta.time_ms);
-    let (source, counts, undone, newest, record) = Default::default();
-    let new = || Run { id, by: caller.clone(), source, started_ms, counts, undone, newest, record };
-    let mut run = Run::read(writer.view(), caller, id)?.unwrap_or_else(new);
-    if let (Command::PutSourceGap { system, .. }, None) = (command, &run.record) {
-        run.record = Some(Earlier::read(writer.view(), caller, system)?);
+/// Records the changes of one proposal in its run, which it reads and stores once.
+pub(super) struct Recorder {
+    run: Run,
+    /// The revision before the proposal.
+    before: u64,
+}
+
+impl Recorder {
+    pub fn open(writer: &Writer<'_>, caller: &Caller, id: AlertId) -> Result<Self, ViewError> {
+        let (before, started_ms) = (writer.meta.revision, writer.meta.time_ms);
+        let (source, counts, undone, newest, record) = Default::default();
+        let new = || Run { id, by: caller.clone(), source, started_ms, counts, undone, newest, record };
+        Ok(Self { run: Run::read(writer.view(), caller, id)?.unwrap_or_else(new), before })
     }
-    let replaced = run.counts.overwritten + run.counts.cancelled;
-    writer.is_at_limit = replaced > 0 && (1..=replaced).contains(&read_change_limit(writer.view())?);
-    let done = execute(writer);
-    writer.is_at_limit = false;
-    if writer.meta.revision == before {
-        return done;
-    }
-    for revision in before + 1..=writer.meta.revision {
-        if let Some(Change::Alert { id, version, after: Some(label), .. }) = read_change(writer.view(), revision)? {
-            run.counts.add(&Effect::of(writer.view(), id, version)?);
-            if run.source.is_empty() {
-                run.source.clone_from(&read_label(writer.view(), label)?.source);
+
+    /// Records what `execute`, which applies `command`, changes.
+    pub fn record(
+        &mut self,
+        writer: &mut Writer<'_>,
+        command: &Command,
+        execute: impl FnOnce(&mut Writer<'_>) -> Applied,
+    ) -> Applied {
+        let (run, before) = (&mut self.run, writer.meta.revision);
+        if let (Command::PutSourceGap { system, .. }, None) = (command, &run.record) {
+            run.record = Some(Earlier::read(writer.view(), &run.by, system)?);
+        }
+        let replaced = run.counts.overwritten + run.counts.cancelled;
+        writer.is_at_limit = replaced > 0 && (1..=replaced).contains(&read_change_limit(writer.view())?);
+        let done = execute(writer);
+        writer.is_at_limit = false;
+        for revision in before + 1..=writer.meta.revision {
+            if let Some(Change::Alert { id, version, after: Some(label), .. }) = read_change(writer.view(), revision)? {
+                run.counts.add(&Effect::of(writer.view(), id, version)?);
+                if run.source.is_empty() {
+                    run.source.clone_from(&read_label(writer.view(), label)?.source);
+                }
             }
         }
+        if let (Command::PutSourceGap { .. }, Some(record)) = (command, &mut run.record) {
+            record.note_write(&writer.meta);
+        }
+        done
     }
-    if let (Command::PutSourceGap { .. }, Some(record)) = (command, &mut run.record) {
-        record.note_write(&writer.meta);
+
+    /// Stores the run, unless nothing has changed.
+    pub fn close(self, writer: &mut Writer<'_>) -> Result<(), ViewError> {
+        let Self { run, before } = self;
+        if writer.meta.revision == before {
+            return Ok(());
+        }
+        if run.newest[Side::Made as usize].is_none() {
+            writer.insert(Family::Sources, descending(family::RUN_STARTS, before + 1), run_key(&run.by, run.id));
+        }
+        run.extend(writer, Side::Made, before)
     }
-    if run.newest[Side::Made as usize].is_none() {
-        writer.insert(Family::Sources, descending(family::RUN_STARTS, before + 1), run_key(caller, id));
-    }
-    run.extend(writer, Side::Made, before)?;
-    done
 }
 
 /// Visits the runs that the caller's authority started before a revision, newest first, each with its first revision.

@@ -11,7 +11,10 @@ use data_encoding::HEXLOWER;
 use prost::Message;
 
 use super::{Store, bureau, cancel, create, create_alert, id, person};
-use crate::state::sites::{SiteCommand, Unchecked};
+use crate::state::{
+    prepared::Prepared,
+    sites::{SiteCommand, Unchecked},
+};
 use crate::{
     alert::attachment,
     codec, pb,
@@ -134,6 +137,11 @@ fn commands() -> Vec<Command> {
             })
             .into(),
         ),
+        Prepared::around(
+            Prepared::of(&super::bearer(1, "arrest", "ZX9812345"), crate::alert::sample::rules(), Default::default()),
+            Command::Import { id, alert: vec![1, 2], line_hash: 3 },
+        ),
+        Command::Group { commands: vec![Command::Import { id, alert: vec![1, 2], line_hash: 3 }] },
     ]
 }
 

@@ -15,6 +15,7 @@ mod imports;
 mod life;
 mod links;
 mod policy;
+mod prepared;
 mod preview;
 mod quota;
 mod random;

@@ -21,7 +21,10 @@ impl Command {
     pub(super) fn access(&self) -> Access {
         use Access::{Erases, Keeps, MayWithdraw, Recurs};
         match self {
-            Self::Audited { command, .. } | Self::InRun { command, .. } => command.access(),
+            Self::Audited { command, .. } | Self::InRun { command, .. } | Self::Prepared { command, .. } => {
+                command.access()
+            }
+            Self::Group { .. } => MayWithdraw("import line"),
             Self::Exchange(command) => command.access(),
             Self::Site(command) => match **command {
                 SiteCommand::PutMaxAge { .. } => Keeps("set a site's maximum age"),

@@ -72,7 +72,7 @@ impl<'a> LaterLog<'a> {
 
     /// Takes the next entry.
     pub fn add(&mut self, Batch { proposed_at_ms, proposals }: Batch) -> Result<(), ViewError> {
-        for mut proposal in proposals {
+        for mut proposal in proposals.into_iter().flat_map(Proposal::into_plain) {
             let access = proposal.command.access();
             if let (Access::MayWithdraw(name) | Access::Keeps(name), Some(caller)) = (access, &proposal.caller) {
                 let seen = self.commands.entry((name, caller.to_string())).or_insert((0, proposed_at_ms, 0));
