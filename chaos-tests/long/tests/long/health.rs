@@ -274,7 +274,15 @@ async fn a_nearly_full_disk_refuses_new_alerts_while_searches_and_cancellations_
 
     free(leader).await;
     until_refusing(false).await;
-    create(&writer, known::numbered("accepted", 2)).await.unwrap();
+    // Leadership leaves a nearly full disk, and the new leader's metric may not be set yet.
+    wait_until("a new alert to be accepted", LIMIT, || async {
+        match create(&writer, known::numbered("accepted", 2)).await {
+            Err(error) if error.code == codes::DISK_FULL => Ok(None),
+            result => Ok(Some(result?)),
+        }
+    })
+    .await
+    .unwrap();
     // Without the third node, the quorum needs the one that is still nearly full.
     cluster.node(followers[1]).unwrap().kill().unwrap();
     until_refusing(true).await;
