@@ -119,16 +119,17 @@ ONE_NODE ?= 2000000+90000000
 THREE_NODES ?= 2000000+18000000
 
 .PHONY: national
-national: deps
+national:
+	@.ci/deps
 	$(CARGO) build --release --workspace --locked --bin alertd --bin alertctl --bin alert-bench
 	$(if $(ONE_NODE),"$(CARGO_TARGET_DIR)/release/alert-bench" national --data "$(NATIONAL_DATA)" --stored $(ONE_NODE))
 	$(if $(THREE_NODES),"$(CARGO_TARGET_DIR)/release/alert-bench" national --data "$(NATIONAL_DATA)" \
 		--stored $(THREE_NODES) --nodes 3)
 
-# Packages and the in-process search figures never use a prebuilt RocksDB.
-dist speed: export ROCKSDB_COMPILE = 1
+# Packages and published figures never use a prebuilt RocksDB.
+bench dist national speed: export ROCKSDB_COMPILE = 1
 # RocksDB chooses hardware CRC32C when it is compiled. x86-64 processors have had these instructions since about 2011.
-dist speed: export CXXFLAGS_x86_64_unknown_linux_gnu ?= -msse4.2 -mpclmul
+bench dist national speed: export CXXFLAGS_x86_64_unknown_linux_gnu ?= -msse4.2 -mpclmul
 
 dist:
 	@.ci/deps

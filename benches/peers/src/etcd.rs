@@ -207,6 +207,19 @@ impl Etcd {
         Err(PeerError::NotStarted { program: "etcd", reason: "it has no leader".into() })
     }
 
+    /// The URL at which a member serves gRPC and its JSON gateway.
+    pub fn client_url(&self, member: usize) -> &str {
+        &self.client_addresses[member]
+    }
+
+    /// The release that the members run.
+    ///
+    /// # Errors
+    /// The first member does not answer.
+    pub async fn version(&self) -> Result<String, PeerError> {
+        Ok(self.client(0).await?.status().await?.version)
+    }
+
     /// How many members there are.
     pub fn members(&self) -> usize {
         self.members.len()
@@ -253,8 +266,12 @@ impl EtcdClient {
         Ok(!answer.kvs.is_empty())
     }
 
+    async fn status(&self) -> Result<StatusResponse, Status> {
+        self.unary("/etcdserverpb.Maintenance/Status", StatusRequest {}).await
+    }
+
     async fn leads(&self) -> Result<bool, Status> {
-        let status: StatusResponse = self.unary("/etcdserverpb.Maintenance/Status", StatusRequest {}).await?;
+        let status = self.status().await?;
         Ok(status.header.is_some_and(|header| header.member_id == status.leader))
     }
 

@@ -66,6 +66,8 @@ pub(crate) struct StatusRequest {}
 pub(crate) struct StatusResponse {
     #[prost(message, optional, tag = "1")]
     pub header: Option<ResponseHeader>,
+    #[prost(string, tag = "2")]
+    pub version: String,
     #[prost(uint64, tag = "4")]
     pub leader: u64,
 }

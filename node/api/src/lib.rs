@@ -8,6 +8,7 @@
 //! * `errors`: the error codes of docs/errors.md; `tokens`, `receipts`: encrypted tokens, cursors and audit receipts
 
 mod admission;
+mod direct_search;
 mod error_format;
 mod errors;
 mod exchange;

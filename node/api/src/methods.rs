@@ -13,12 +13,11 @@ use alert_core::pb::{
     hit_service_server::HitService, inbox_service_server::InboxService, maintenance_service_server::MaintenanceService,
     quota_service_server::QuotaService, recovery_service_server::RecoveryService,
     restriction_service_server::RestrictionService, revert_service_server::RevertService,
-    rule_service_server::RuleService, search_service_server::SearchService, sharing_service_server::SharingService,
-    shutdown_service_server::ShutdownService, site_service_server::SiteService,
-    source_gap_service_server::SourceGapService, source_service_server::SourceService,
-    statistics_service_server::StatisticsService, subject_access_service_server::SubjectAccessService,
-    topology_service_server::TopologyService, trust_service_server::TrustService,
-    upgrade_service_server::UpgradeService,
+    rule_service_server::RuleService, sharing_service_server::SharingService, shutdown_service_server::ShutdownService,
+    site_service_server::SiteService, source_gap_service_server::SourceGapService,
+    source_service_server::SourceService, statistics_service_server::StatisticsService,
+    subject_access_service_server::SubjectAccessService, topology_service_server::TopologyService,
+    trust_service_server::TrustService, upgrade_service_server::UpgradeService,
 };
 use alert_runtime::backend::BoxFuture;
 use bytes::Bytes;
@@ -85,7 +84,6 @@ const UNARY: &[Row] = handlers! { single:
     RestrictionService { list }
     RevertService { revert before_run hits_of_undo }
     RuleService { put get }
-    SearchService { search }
     SharingService { list_recipients list_comparisons }
     ShutdownService { may_stop }
     SiteService { list put_max_age drain may_stop_together demote }
@@ -103,6 +101,10 @@ const SERVER_STREAMING: &[Row] = handlers! { streamed:
     FeedService { watch }
 };
 
+const SEARCH: Row = ("SearchService", "search", |api, request, message| {
+    Box::pin(async move { Ok(api.search_encoded(request, message).await?.map(|response| only(response.into()))) })
+});
+
 /// A batch search whose queries are all in one message.
 pub const BATCH: Handler = handler!(batch, streamed);
 
@@ -111,7 +113,12 @@ static HANDLERS: LazyLock<HashMap<String, Handler>> = LazyLock::new(|| {
     let path = |service, method: &str| {
         format!("/alertstore.v1.{service}/{}", method.split('_').map(capitalised).collect::<String>())
     };
-    UNARY.iter().chain(SERVER_STREAMING).map(|(service, method, handler)| (path(service, method), *handler)).collect()
+    UNARY
+        .iter()
+        .chain(SERVER_STREAMING)
+        .chain([&SEARCH])
+        .map(|(service, method, handler)| (path(service, method), *handler))
+        .collect()
 });
 
 /// The handler of a method that takes one request message.

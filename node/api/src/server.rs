@@ -10,6 +10,7 @@ use tonic_health::{ServingStatus, server::HealthReporter};
 
 use super::{
     admission::request_memory::RequestMemory,
+    direct_search::DirectSearch,
     error_format::ErrorFormat,
     grpc::Methods,
     pipeline::unary::Api,
@@ -59,7 +60,8 @@ async fn run(
         .add_service(reflection().build_v1().expect(DESCRIPTORS_DECODE))
         .add_service(reflection().build_v1alpha().expect(DESCRIPTORS_DECODE));
 
-    let service = ErrorFormat(RequestMemory(api.clone(), Methods { api: api.clone(), others: others.prepare() }));
+    let methods = Methods { api: api.clone(), others: others.prepare() };
+    let service = ErrorFormat(DirectSearch(api.clone(), RequestMemory(api.clone(), methods)));
     let stop = async {
         tokio::select! {
             biased;

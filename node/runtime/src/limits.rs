@@ -75,6 +75,8 @@ pub const RESULT_FRAME_BYTES: usize = 256 * 1024;
 pub const FRAME_GROUP_READS_MAX: usize = 32;
 /// The same for callers whose response times are padded, so that a group's work fits well within one [`ANSWER_STEP`].
 pub const PADDED_GROUP_READS_MAX: usize = 4;
+/// The writes of a frame share a task until they have this many bytes. Validating more would delay the first.
+pub const FRAME_GROUP_WRITE_BYTES: usize = 16 * 1024;
 /// Most waiting frames that are handled as one.
 pub const FRAMES_MERGED_MAX: usize = 64;
 /// Most pairs of caller and agreement whose viewers are cached.

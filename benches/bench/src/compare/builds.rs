@@ -25,7 +25,7 @@ const CONNECTIONS: usize = 8;
 const STORED: Stored = Stored { persons: 100_000, objects: 10_000 };
 /// Nodes are idle once they use at most a fifth of a core for this long.
 const IDLE_WINDOW: Duration = Duration::from_millis(250);
-const IDLE_TIMEOUT: Duration = Duration::from_secs(120);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// Arguments of `builds`.
 #[derive(Args)]
@@ -114,7 +114,7 @@ impl Side {
 }
 
 /// Waits for deferred work, such as sealing and compaction, which would otherwise slow the other build's round.
-async fn cpu_us_when_idle(pids: &[u32]) -> anyhow::Result<u64> {
+pub(super) async fn cpu_us_when_idle(pids: &[u32]) -> anyhow::Result<u64> {
     let began = Instant::now();
     while began.elapsed() < IDLE_TIMEOUT {
         let before_us = cpu::used_us(pids);

@@ -11,6 +11,8 @@ use crate::load::{Done, Work};
 const FILLING: usize = 64;
 /// Bytes of a value that is read: those of an empty answer to a search are fewer, those of a hit more.
 const VALUE_BYTES: usize = 512;
+/// Spreads consecutive numbers over the keys.
+const SCATTER: u64 = 0x9e37_79b9_7f4a_7c15;
 
 async fn clients(etcd: &Etcd, member: usize, connections: usize) -> anyhow::Result<Vec<EtcdClient>> {
     let mut clients = Vec::new();
@@ -87,13 +89,42 @@ impl Gets {
 impl Work for Gets {
     fn once(&self, client: usize, number: u64) -> BoxFuture<'_, Result<Done, String>> {
         Box::pin(async move {
-            let key = key_of(number.wrapping_mul(0x9e37_79b9_7f4a_7c15) % self.keys);
+            let key = key_of(number.wrapping_mul(SCATTER) % self.keys);
             match self.clients[client % self.clients.len()].get(key, self.serializable).await {
                 Ok(true) => Ok(Done::one("get")),
                 Ok(false) => Err("a written key is missing".into()),
                 Err(status) => Err(status.to_string()),
             }
         })
+    }
+}
+
+/// Serializable gets through etcd's JSON gateway, over HTTP/1.1 with one connection for each concurrent call.
+pub(super) struct GatewayGets {
+    client: reqwest::Client,
+    url: String,
+    keys: u64,
+}
+
+impl GatewayGets {
+    pub fn work(etcd: &Etcd, member: usize, keys: u64) -> anyhow::Result<Arc<dyn Work>> {
+        let client = reqwest::Client::builder().no_proxy().http1_only().build()?;
+        Ok(Arc::new(Self { client, url: format!("{}/v3/kv/range", etcd.client_url(member)), keys }))
+    }
+
+    async fn get(&self, number: u64) -> anyhow::Result<()> {
+        let key = data_encoding::BASE64.encode(&key_of(number.wrapping_mul(SCATTER) % self.keys));
+        let body = format!(r#"{{"key":"{key}","serializable":true}}"#);
+        let response = self.client.post(&self.url).header("content-type", "application/json").body(body).send().await?;
+        let response: serde_json::Value = serde_json::from_slice(&response.bytes().await?)?;
+        anyhow::ensure!(response["count"] == "1", "a written key is missing: {response}");
+        Ok(())
+    }
+}
+
+impl Work for GatewayGets {
+    fn once(&self, _: usize, number: u64) -> BoxFuture<'_, Result<Done, String>> {
+        Box::pin(async move { self.get(number).await.map(|()| Done::one("get")).map_err(|error| format!("{error:#}")) })
     }
 }
 

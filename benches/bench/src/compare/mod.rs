@@ -1,7 +1,9 @@
 //! `alert-bench compare`: runs the same workload on the store and on other systems, in alternating rounds.
 //!
 //! * [`rounds`]: alternates the systems and reports medians and ranges
-//! * `etcd`: durable writes and reads
+//! * `etcd`: etcd's workloads
+//! * `reads`: exact searches compared with etcd's gets
+//! * `sustained`: one long round of searches and of writes, with the work that they defer
 //! * `persons`, `recall`: person search compared with trigrams and double metaphone
 //! * `border`: the border mix
 //! * `replicas`: one client's searches on three and five nodes, in each set-up
@@ -18,25 +20,25 @@ mod copying;
 mod etcd;
 mod headline;
 mod persons;
+mod reads;
 mod recall;
 mod replicas;
 mod rounds;
+mod sustained;
 
 use std::{path::Path, time::Duration};
 
-use alert_cluster_config::identity::roles;
 use alert_peers::{Etcd, PeerError};
-use alert_proto::v1 as pb;
 use clap::ValueEnum;
 
 use crate::{
     cpu,
     floor::{self, Floor, Floors},
-    mix::{Searches, Subjects, Write},
+    mix::{Subjects, Write},
     report::Report,
     target::{Records, Target},
 };
-use etcd::{Gets, Puts};
+use etcd::Puts;
 use headline::Headline;
 use rounds::{Contender, Rounds};
 
@@ -50,6 +52,8 @@ pub enum Against {
     Writes,
     /// Exact searches against etcd's gets, empty calls and plain RocksDB.
     Reads,
+    /// Exact searches and then object writes, each for one round, until sealing and compaction have ended.
+    Sustained,
     /// Person search against PostgreSQL's trigrams and double metaphone, with recall.
     Persons,
     /// Import against PostgreSQL's COPY into the same indexes.
@@ -89,11 +93,14 @@ pub async fn run(directory: &Path, options: &CompareOptions) -> anyhow::Result<R
     let mut headline = Headline::default();
     let floors = floor::measure(directory, FLOOR_TIME).await?;
     report.table(floor::table(&floors));
-    if options.against.contains(&Against::Writes) || options.against.contains(&Against::Reads) {
+    if [Against::Writes, Against::Reads, Against::Sustained].iter().any(|it| options.against.contains(it)) {
         let target = Target::start(3, Some(directory)).await?;
         target.import(futures::stream::iter(records.mixed(0..options.objects / 10, 0..options.objects))).await?;
         let etcd = match Etcd::start(directory).await {
-            Ok(etcd) => Some(etcd),
+            Ok(etcd) => {
+                report.note(format!("etcd {} runs without TLS or an audit log.", etcd.version().await?));
+                Some(etcd)
+            }
             Err(error) => {
                 skip(&mut report, error)?;
                 None
@@ -104,10 +111,13 @@ pub async fn run(directory: &Path, options: &CompareOptions) -> anyhow::Result<R
         let _sides = part("Writes and reads", &servers, &mut report);
         // Reads first: after the writes, both systems would still be compacting.
         if options.against.contains(&Against::Reads) {
-            reads(directory, &target, etcd.as_ref(), &records, options, &mut report, &mut headline).await?;
+            reads::compare(directory, &target, etcd.as_ref(), &records, options, &mut report, &mut headline).await?;
         }
         if options.against.contains(&Against::Writes) {
             writes(&target, etcd.as_ref(), &records, options, &floors, &mut report, &mut headline).await?;
+        }
+        if options.against.contains(&Against::Sustained) {
+            report.table(sustained::compare(&target, etcd.as_ref(), &records, options).await?);
         }
     }
     if options.against.contains(&Against::Persons) {
@@ -176,59 +186,5 @@ async fn writes(
             headline.add(&results, 0, 1);
         }
     }
-    Ok(())
-}
-
-async fn reads(
-    directory: &Path,
-    target: &Target,
-    etcd: Option<&Etcd>,
-    records: &Records,
-    options: &CompareOptions,
-    report: &mut Report,
-    headline: &mut Headline,
-) -> anyhow::Result<()> {
-    let (clients, connections) = (options.readers, options.connections);
-    // A follower on both sides: most nodes are.
-    let leader = target.leader().await?;
-    let follower = target.addresses().iter().find(|address| **address != leader).unwrap_or(&leader).clone();
-    let is_exact = |query: &pb::Query| query.vehicle.is_some() || !query.any_number.is_empty();
-    let search = |level| Searches::for_strangers(target, records, level, connections, Some(&follower), is_exact);
-    let partner = search(pb::ReadLevel::Bounded)?.by_partner(target, &follower).await?;
-    let unary = search(pb::ReadLevel::Bounded)?.unary(target, &follower)?;
-    let mut contenders = vec![
-        Contender::new("exact search, bounded", search(pb::ReadLevel::Bounded)?.work(), target.pids()),
-        Contender::new("exact search, linearizable", search(pb::ReadLevel::Linearizable)?.work(), target.pids()),
-        Contender::new("exact search, bounded, unary calls", unary.work(), target.pids()),
-        Contender::new(
-            "exact search, HTTP",
-            search(pb::ReadLevel::Bounded)?.over_http(target, &follower)?,
-            target.pids(),
-        ),
-        Contender::new("empty call", floor::empty_calls(target, &follower, connections).await?, target.pids()),
-        Contender::new("exact search, partner", partner.work(), target.pids()),
-    ];
-    if let Some(etcd) = etcd {
-        let member = (etcd.leader().await? + 1) % etcd.members();
-        let keys = Gets::fill(etcd, options.objects.clamp(1000, 20_000)).await?;
-        for (name, serializable) in [("etcd get, serializable", true), ("etcd get, linearizable", false)] {
-            let gets = Gets::of(etcd, member, connections, keys, serializable).await?;
-            contenders.push(Contender::new(name, gets.work(), etcd.pids()));
-        }
-    }
-    let title = format!("Reads from one follower, {clients} concurrent calls over {connections} connections");
-    let rounds = Rounds { clients, rounds: options.rounds, time: options.time };
-    let (path, time) = (directory.to_path_buf(), options.time);
-    let bare = tokio::task::spawn_blocking(move || floor::bare_gets_per_second(&path, 100_000, time)).await??;
-    let below = Floor { name: "bare RocksDB get, one thread", per_second: bare };
-    let results = rounds.run(contenders).await?;
-    report.table(results.table(&title, Some(4), below));
-    for (ours, peer) in [(0, 6), (1, 7), (2, 6), (3, 6), (5, 6)] {
-        headline.add(&results, ours, peer);
-    }
-    report.note(format!(
-        "Callers are '{}' with audit and mutual TLS on; etcd runs without TLS, and its client sends unary calls.",
-        roles::SEARCH
-    ));
     Ok(())
 }

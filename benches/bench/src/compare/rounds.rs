@@ -51,6 +51,11 @@ impl Rounds {
     pub async fn run(&self, contenders: Vec<Contender>) -> anyhow::Result<Results> {
         let mut results: Vec<_> = contenders.iter().map(|contender| (contender.name.clone(), Vec::new())).collect();
         let mut first = 0;
+        // Opening hundreds of TLS connections takes longer than a round's warm-up.
+        for contender in &contenders {
+            closed(&contender.work, self.clients, first, Duration::ZERO, WARM_UP).await;
+            first += 1 << 32;
+        }
         for round in 0..self.rounds {
             for (contender, (_, results)) in contenders.iter().zip(&mut results) {
                 let own = [std::process::id()];
@@ -93,6 +98,10 @@ impl Results {
     pub fn table(&self, title: &str, base: Option<usize>, floor: Floor) -> Table {
         let named: Vec<_> = self.rounds.iter().map(|(name, rounds)| (name.as_str(), rounds.clone())).collect();
         table(title, &named, base, floor)
+    }
+
+    pub fn position(&self, name: &str) -> Option<usize> {
+        self.rounds.iter().position(|(contender, _)| contender == name)
     }
 
     pub fn median(&self, contender: usize, of: fn(&Round) -> f64) -> f64 {

@@ -77,7 +77,8 @@ pub async fn empty_calls(target: &Target, address: &str, connections: usize) -> 
     Ok(Arc::new(Empty(clients)))
 }
 
-async fn channel(target: &Target, address: &str) -> anyhow::Result<Channel> {
+/// A new connection of the `search` client.
+pub(crate) async fn channel(target: &Target, address: &str) -> anyhow::Result<Channel> {
     let connector = TlsConnector::new(target.tls("search")?);
     let to = address.to_owned();
     let connect = tower::service_fn(move |_: Uri| {

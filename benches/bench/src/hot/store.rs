@@ -5,16 +5,18 @@ use std::sync::Arc;
 use alert_core::{
     alert::{AlertId, Caller, Label, LabelId, Role, RuleSet, Viewer},
     search::{
-        LabelSource, SearchLimits,
+        LabelSource, Normaliser, SearchLimits,
         index::form::NameForm,
         query::ParsedQuery,
         score::person::{Scorer, score},
         {self},
     },
     state::{
-        Caches, MemoryView, View, ViewError,
+        COMMAND_LEVEL, Caches, MemoryView, View, ViewError,
         command::{Batch, Command, Proposal, RequestKey},
-        founding, read_label, {self},
+        founding,
+        prepared::Prepared,
+        read_label, {self},
     },
 };
 use alert_proto::v1 as pb;
@@ -37,8 +39,9 @@ impl Default for MemoryStore {
         let rules = RuleSet::defaults();
         let viewer = Viewer::of_authority(caller(Role::Search), None, &rules);
         let mut store = Self { view: MemoryView::default(), caches: Caches::default(), rules, viewer, next: 1 };
-        let founding = Proposal { caller: None, request: None, rules_revision: 0, command: founding() };
-        store.apply(&Self::batch(founding));
+        for command in [founding(), Command::Enable { level: COMMAND_LEVEL }] {
+            store.apply(&Self::batch(Proposal { caller: None, request: None, rules_revision: 0, command }));
+        }
         store
     }
 }
@@ -62,12 +65,13 @@ impl MemoryStore {
         let number = self.next;
         self.next += 1;
         let id = AlertId::from_time_and_random(NOW_MS + number, [7; 10]);
-        let content = pb::Alert { id: String::new(), lifecycle: None, ..alert.clone() }.encode_to_vec();
+        let alert = pb::Alert { id: String::new(), lifecycle: None, ..alert.clone() };
+        let prepared = Prepared::of(&alert, &self.rules, Normaliser::default());
         Proposal {
             caller: Some(caller(Role::Bureau)),
             request: Some(RequestKey { session: [1; 16], sequence: number, content_hash: [2; 16] }),
             rules_revision: 0,
-            command: Command::Create { id, alert: content, as_draft: false },
+            command: Prepared::around(prepared, Command::Create { id, alert: alert.encode_to_vec(), as_draft: false }),
         }
     }
 

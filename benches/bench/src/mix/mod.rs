@@ -11,6 +11,7 @@ mod http;
 mod import;
 mod passengers;
 mod searches;
+mod stub;
 mod write;
 
 pub use border::Border;

@@ -87,6 +87,23 @@ impl Searches {
         Ok(Arc::new(super::http::HttpSearches::new(target, at, &self.queries)?))
     }
 
+    /// The same searches at the node `at`, through a generated stub and at the default read level.
+    pub(crate) async fn through_stub(self, target: &Target, at: &str) -> anyhow::Result<Arc<dyn Work>> {
+        Ok(Arc::new(super::stub::StubSearches::new(target, at, self.clients.len(), self.queries).await?))
+    }
+
+    /// Runs each query once, and keeps those with a candidate.
+    pub(crate) async fn only_matching(self) -> anyhow::Result<Self> {
+        let mut queries = Vec::new();
+        for query in self.queries {
+            let request = pb::SearchRequest { query: Some(query.clone()), ..Default::default() };
+            let response = self.clients[0].search(request).await?;
+            queries.extend(response.sources.iter().any(|source| !source.candidates.is_empty()).then_some(query));
+        }
+        anyhow::ensure!(!queries.is_empty(), "no query matches an alert");
+        Ok(Self { queries, ..self })
+    }
+
     /// As something that can be run.
     pub fn work(self) -> Arc<dyn Work> {
         Arc::new(self)
@@ -110,7 +127,11 @@ pub(crate) async fn ask(client: &AlertClient, query: pb::Query, level: pb::ReadL
         read: Some(pb::ReadOptions { level: level as i32, ..Default::default() }),
         ..Default::default()
     };
-    let answer = client.search(request).await.map_err(|error| error.to_string())?;
+    answering_node(client.search(request).await.map_err(|error| error.to_string())?)
+}
+
+/// An error unless the node searched every source.
+pub(super) fn answering_node(answer: pb::SearchResponse) -> Result<String, String> {
     let is_searched =
         |source: &pb::SourceAnswer| matches!(source.status(), pb::SourceStatus::Complete | pb::SourceStatus::Truncated);
     if answer.sources.is_empty() || !answer.sources.iter().all(is_searched) {

@@ -2,7 +2,7 @@
 
 use std::sync::{
     Arc,
-    atomic::{AtomicUsize, Ordering},
+    atomic::{AtomicU64, Ordering},
 };
 
 use alert_client::AlertClient;
@@ -15,9 +15,8 @@ use crate::{
     target::{Records, Target},
 };
 
-/// Records made ahead: making them must not cost what is measured. Beyond them they come again, under a reference of
-/// their own each; then they are on one subject with their forerunners, which the store looks up and compares.
-const MADE: u64 = 60_000;
+/// Records that are generated before the measurement. A longer run pays for generating the rest.
+const MADE: u64 = 150_000;
 
 /// What the alerts are about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -30,8 +29,10 @@ pub enum Subjects {
 pub struct Write {
     clients: Vec<AlertClient>,
     made: Vec<pb::Alert>,
-    /// Records used, in all rounds: each is used once before any is used again.
-    used: AtomicUsize,
+    /// Generates the records, from 0 on. None repeats, because a shared number makes a write slower.
+    generate: Box<dyn Fn(u64) -> pb::Alert + Send + Sync>,
+    /// The records used in all rounds.
+    used: AtomicU64,
     run: String,
 }
 
@@ -49,7 +50,7 @@ impl Write {
     /// # Errors
     /// A client's files are missing.
     pub fn few(target: &Target, records: &Records, connections: usize) -> anyhow::Result<Self> {
-        Self::with(target, records, Subjects::Objects, connections, MADE / 32)
+        Self::with(target, records, Subjects::Objects, connections, MADE / 80)
     }
 
     fn with(
@@ -62,15 +63,16 @@ impl Write {
         // Another set for each run, beyond what was stored before: no number is an alert's already.
         let nanos = jiff::Timestamp::now().as_nanosecond();
         let first = 1_000_000_000 + (nanos / 1000 % 1_000_000_000) as u64 * 1000;
-        let made = (first..first + count).map(|number| match subjects {
-            Subjects::Objects => records.object(number),
-            Subjects::Persons => records.person(number),
+        let records = records.clone();
+        let generate = Box::new(move |number| match subjects {
+            Subjects::Objects => records.object(first + number),
+            Subjects::Persons => records.person(first + number),
         });
-        let made = made.collect();
         Ok(Self {
             clients: target.clients(roles::BUREAU, connections)?,
-            made,
-            used: AtomicUsize::new(0),
+            made: (0..count).map(&generate).collect(),
+            generate,
+            used: AtomicU64::new(0),
             run: nanos.to_string(),
         })
     }
@@ -89,7 +91,8 @@ impl Write {
 impl Work for Write {
     fn once(&self, client: usize, number: u64) -> BoxFuture<'_, Result<Done, String>> {
         Box::pin(async move {
-            let mut alert = self.made[self.used.fetch_add(1, Ordering::Relaxed) % self.made.len()].clone();
+            let next = self.used.fetch_add(1, Ordering::Relaxed);
+            let mut alert = self.made.get(next as usize).cloned().unwrap_or_else(|| (self.generate)(next));
             if let Some(source) = alert.core.as_mut().and_then(|core| core.source.as_mut()) {
                 source.reference = format!("{}-{number}", self.run);
             }

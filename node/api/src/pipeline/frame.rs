@@ -1,5 +1,5 @@
-//! Work that the reads of one frame of a multiplexed stream share: the snapshot, its session token and the hand-over to
-//! the audit log.
+//! Work that the reads of one group share: the snapshot, its session token, each caller's rights and gaps, and the
+//! hand-over to the audit log. A group is a frame of a multiplexed stream, or unary searches that arrived together.
 
 use std::{
     fmt, mem,
@@ -14,7 +14,11 @@ use futures::{FutureExt, future::Shared};
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
 
-use super::unary::Api;
+use super::{read::Reading, unary::Api};
+use crate::{
+    errors::ApiResult,
+    request::{call::Call, operations::Operation},
+};
 
 /// The session token of a shared snapshot, sealed on first use.
 ///
@@ -26,12 +30,35 @@ type SharedRead = Shared<BoxFuture<'static, Result<(ReadHandle, SharedToken), Re
 
 type AuditReply = oneshot::Sender<Result<Receipt, AuditError>>;
 
+/// A [`Reading`], with the rest of what `Api::look` reads of a call. The reading itself has the caller.
+struct Decided {
+    reading: Reading,
+    operation: &'static Operation,
+    purpose: String,
+    agreement_id: String,
+    relayed: bool,
+    access_revision: u64,
+}
+
+impl Decided {
+    fn holds_for(&self, call: &Call, snapshot: &SharedToken) -> bool {
+        let context = &call.context.message;
+        self.reading.token.as_ref().is_some_and(|token| Arc::ptr_eq(token, snapshot))
+            && self.operation.method == call.operation.method
+            && self.access_revision == call.access_revision
+            && (self.purpose == call.context.purpose() && self.agreement_id == context.agreement_id)
+            && self.relayed == context.relayed
+            && self.reading.viewer.caller() == call.caller()
+    }
+}
+
 /// Reads that arrived together. All of them arrived before the first one starts, so a snapshot that is fresh enough for
 /// the first is fresh enough for the others.
 pub struct Frame {
     arrived: Deadline,
     earliest_deadline: Deadline,
     reads: Mutex<Vec<(Level, SharedRead)>>,
+    decided: Mutex<Vec<Decided>>,
     records: Mutex<Vec<(AuditEntry, AuditReply)>>,
     needs_hold: AtomicBool,
 }
@@ -42,6 +69,7 @@ impl Frame {
             arrived,
             earliest_deadline,
             reads: Mutex::default(),
+            decided: Mutex::default(),
             records: Mutex::default(),
             needs_hold: AtomicBool::new(false),
         }
@@ -89,6 +117,37 @@ impl Frame {
         let read = read.boxed().shared();
         reads.push((level, read.clone()));
         read
+    }
+
+    /// The reading that an equal call got from this snapshot, or else the result of `decide`. Errors are not shared.
+    pub fn reading(
+        &self,
+        call: &Call,
+        snapshot: SharedToken,
+        decide: impl FnOnce() -> ApiResult<Reading>,
+    ) -> ApiResult<Reading> {
+        let is_shared = call.scope.get().is_none();
+        if let Some(decided) = self.decided.lock().iter().find(|it| is_shared && it.holds_for(call, &snapshot)) {
+            return Ok(decided.reading.clone());
+        }
+        let mut reading = decide()?;
+        reading.token = Some(snapshot);
+        if is_shared {
+            self.decided.lock().push(Decided {
+                reading: reading.clone(),
+                operation: call.operation,
+                purpose: call.context.purpose().into(),
+                agreement_id: call.context.message.agreement_id.clone(),
+                relayed: call.context.message.relayed,
+                access_revision: call.access_revision,
+            });
+        }
+        Ok(reading)
+    }
+
+    /// Call this whenever the group's task is about to wait. A reading also depends on the time.
+    pub fn forget_readings(&self) {
+        self.decided.lock().clear();
     }
 
     /// Adds a record to the next hand-over, and returns when it is durable.

@@ -60,7 +60,7 @@ pub struct Reading {
     pub as_of_ms: u64,
     pub(crate) gaps: Vec<StateGap>,
     /// Set if the reads of a frame share this state.
-    token: Option<SharedToken>,
+    pub(super) token: Option<SharedToken>,
 }
 
 impl Reading {
@@ -127,18 +127,18 @@ impl Api {
             Level::Bounded(bound) => Level::Bounded(bound.min(SERVED_STALENESS_MAX)),
             level => level,
         };
-        let (handle, token) = if let (Some(frame), Level::Linearizable | Level::Bounded(_)) = (&call.frame, level) {
-            let (handle, token) = self.wait_for_state(call, frame.read(self, level, call.deadline)).await?;
-            (handle, Some(token))
+        let mut reading = if let (Some(frame), Level::Linearizable | Level::Bounded(_)) = (&call.frame, level) {
+            let (handle, snapshot) = self.wait_for_state(call, frame.read(self, level, call.deadline)).await?;
+            let reading = frame.reading(call, snapshot, || self.decide(call, handle, level, None))?;
+            self.note_gaps(call, &reading);
+            reading
         } else {
             let mut handle = self.state(call, level).await?;
             if matches!(level, Level::Session { .. }) && !self.is_young(&handle) {
                 handle = self.state(call, Level::Bounded(SERVED_STALENESS_MAX)).await?;
             }
-            (handle, None)
+            self.look(call, handle, level)?
         };
-        let mut reading = self.look(call, handle, level)?;
-        reading.token = token;
         self.charge(call, &mut reading).await?;
         Ok(reading)
     }
@@ -232,6 +232,11 @@ impl Api {
         level: Level,
         older: Option<Older>,
     ) -> ApiResult<Reading> {
+        self.decide(call, handle, level, older).inspect(|reading| self.note_gaps(call, reading))
+    }
+
+    /// The calls of a group share the result. So `Frame::reading` must compare all that this reads of `call`.
+    fn decide(&self, call: &Call, handle: ReadHandle, level: Level, older: Option<Older>) -> ApiResult<Reading> {
         self.check_still_admitted(call, &handle)?;
         let meta = &handle.meta;
         let clock = &self.host().clock;
@@ -289,18 +294,20 @@ impl Api {
             gaps: Vec::new(),
             token: None,
         };
-        let scope = call.operation.gap_scope();
-        reading.gaps = self.gaps(scope, &reading)?;
+        reading.gaps = self.gaps(call.operation.gap_scope(), &reading)?;
+        // A released program that reads an older response takes it as incomplete.
+        reading.handle.without_quorum |= reading.older.is_some();
+        Ok(reading)
+    }
+
+    fn note_gaps(&self, call: &Call, reading: &Reading) {
         if reading.older.is_some() {
-            // A released program that reads this response takes it as incomplete.
-            reading.handle.without_quorum = true;
-            let reason = format!("the data is as of {}", iso_text(as_of_ms));
+            let reason = format!("the data is as of {}", iso_text(reading.as_of_ms));
             call.note_gap(Gap::new(Gap::OLDER_DATA, &self.store().node().name, &reason));
-        } else if reading.handle.without_quorum && scope != GapScope::None {
+        } else if reading.handle.without_quorum && call.operation.gap_scope() != GapScope::None {
             call.note_gap(Gap::no_quorum(&self.store().node().name));
         }
         reading.gaps.iter().for_each(|it| call.note_gap(it.gap.clone()));
-        Ok(reading)
     }
 
     /// The one-second promise, kept to the last step: however long the work and the audit record took, an answer from a

@@ -45,7 +45,7 @@ use crate::{
         officer::{Officer, OfficerPolicy},
         operations::{Kind, Operation, RESERVE_QUOTA},
     },
-    services::callers::AccessBackend,
+    services::{callers::AccessBackend, multiplex::Gathering},
     tokens::TokenSealer,
 };
 
@@ -124,6 +124,7 @@ struct Inner {
     admission: Admission,
     reservations: Reservations,
     refusals: Refusals,
+    gathering: Gathering,
     connections: Places,
     stopping: CancellationToken,
     awaits_load: AtomicBool,
@@ -157,6 +158,7 @@ impl Api {
             caches: Caches::default(),
             reservations: Reservations::default(),
             refusals: Refusals::default(),
+            gathering: Gathering::default(),
             maintenance: MaintenanceSlot::new(),
             officer_policy: OnceLock::new(),
             access: OnceLock::new(),
@@ -271,6 +273,10 @@ impl Api {
         &self.inner.refusals
     }
 
+    pub(crate) fn gathering(&self) -> &Gathering {
+        &self.inner.gathering
+    }
+
     pub(super) fn reservations(&self) -> &Reservations {
         &self.inner.reservations
     }
@@ -316,14 +322,8 @@ impl Api {
     async fn any_unary(&self, request: Request<Box<dyn AnyOperate>>) -> Result<Response<AnyReply>, Status> {
         let operation = request.get_ref().operation();
         let started = Deadline::now();
-        let deadline = deadline::of_call(request.metadata(), self.options().deadline_max);
-        let result = match peer_of(&request).and_then(|peer| Ok((peer, run_of(&request)?, accepted_age(&request)?))) {
-            Ok((peer, run, accepts_age)) => {
-                let trace = TraceContext::from_metadata(request.metadata());
-                let origin =
-                    Origin { trace, run, accepts_age, officer: Officer::of(&request), ..Origin::new(peer, deadline) };
-                self.unary_from(origin, request.into_inner()).await
-            }
+        let result = match Origin::of(self, &request) {
+            Ok(origin) => self.unary_from(origin, request.into_inner()).await,
             Err(error) => Err(error.into()),
         };
         observe::call(operation, result.as_ref().err(), started.elapsed());
@@ -506,6 +506,14 @@ impl<T> Expiring<T> {
         Self { value, fresh_until: None, gaps: Vec::new() }
     }
 
+    /// `now` is the time since boot.
+    pub(crate) fn check_fresh(&self, now: Duration) -> ApiResult<()> {
+        if self.fresh_until.is_some_and(|until| now > until) {
+            return Err(ApiError::new(ErrorCode::Behind, "the result became stale while it waited to be sent; retry"));
+        }
+        Ok(())
+    }
+
     pub fn map<U>(self, convert: impl FnOnce(T) -> U) -> Expiring<U> {
         Expiring { value: convert(self.value), fresh_until: self.fresh_until, gaps: self.gaps }
     }
@@ -520,13 +528,21 @@ pub struct Origin {
     pub run: Option<alert_core::alert::AlertId>,
     pub(crate) accepts_age: Option<Duration>,
     pub route: Route,
-    /// Set for a read on a multiplexed stream.
+    /// Set for a read that runs in a group.
     pub frame: Option<Arc<Frame>>,
     /// Set on a multiplexed stream: when the call's frame arrived.
     pub(crate) quota_time: Option<Now>,
 }
 
 impl Origin {
+    /// A client's unary call, from its connection and its headers.
+    pub(crate) fn of<M>(api: &Api, request: &Request<M>) -> ApiResult<Self> {
+        let (peer, run, accepts_age) = (peer_of(request)?, run_of(request)?, accepted_age(request)?);
+        let deadline = deadline::of_call(request.metadata(), api.options().deadline_max);
+        let (trace, officer) = (TraceContext::from_metadata(request.metadata()), Officer::of(request));
+        Ok(Self { trace, run, accepts_age, officer, ..Self::new(peer, deadline) })
+    }
+
     /// A client's call without headers.
     pub fn new(peer: ForwardedCaller, deadline: Deadline) -> Self {
         let (officer, trace, run, frame, quota_time) = Default::default();

@@ -70,7 +70,7 @@ pub struct Call {
     /// Calls that it counts as under an agreement's quota: as its operation says; a batch its queries; a step of a stream
     /// nothing.
     pub counts_as: u32,
-    /// Set for a read on a multiplexed stream.
+    /// Set for a read that runs in a group.
     pub frame: Option<Arc<Frame>>,
     /// Set on a multiplexed stream: when the call's frame arrived.
     pub(crate) quota_time: Option<Now>,
@@ -272,7 +272,8 @@ impl Call {
 
     /// Formatting a span costs a good part of an exact search. These calls get one only to log a rejection.
     pub fn defers_span(&self) -> bool {
-        self.frame.is_some() || self.operation.name == SEARCH.name && self.trace.context().is_none()
+        let is_multiplexed = self.quota_time.is_some();
+        is_multiplexed || self.operation.name == SEARCH.name && self.trace.context().is_none()
     }
 
     /// For logs: no personal data.

@@ -62,6 +62,10 @@ impl Officer {
         Self { token: token.into(), ..Self::default() }
     }
 
+    pub(crate) fn has_token(&self) -> bool {
+        !self.token.is_empty()
+    }
+
     pub fn is_verified(&self) -> bool {
         !self.verified_by.is_empty()
     }

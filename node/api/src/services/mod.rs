@@ -12,7 +12,7 @@ pub(super) mod feed;
 pub(super) mod hits;
 mod inbox;
 mod maintenance;
-mod multiplex;
+pub(super) mod multiplex;
 mod recovery;
 pub(super) mod rules;
 pub(super) mod search;

@@ -12,6 +12,7 @@ mod exchange;
 mod fairness;
 mod fake;
 mod forwarding;
+mod gathering;
 mod http;
 mod import_export;
 mod live_sources;

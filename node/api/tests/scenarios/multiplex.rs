@@ -159,6 +159,20 @@ async fn each_call_of_a_frame_has_its_own_context_result_and_audit_record() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn each_write_of_a_frame_has_its_own_result_and_takes_effect_once() {
+    let world = World::new();
+    let mut client = Client::of(&world, nca()).await;
+    let empty = pb::CreateRequest { alert: None, ..create(2, 2) };
+    let writes = [create(1, 1), empty, create(1, 1), create(1, 3), create(3, 3)];
+    client.send(writes.iter().zip(1..).map(|(write, id)| client.call(id, write)));
+    let results = client.results(5).await;
+    let outcomes: Vec<_> = results.values().map(outcome).collect();
+    assert_eq!(outcomes, ["Ok", "REQUEST_INVALID", "Ok", "REQUEST_ID_REUSED", "Ok"]);
+    let [first, again, other] = [1, 3, 5].map(|id| pb::WriteResponse::decode(results[&id].response.clone()).unwrap());
+    assert!(again.repeated_request && again.alert_id == first.alert_id && other.alert_id != first.alert_id);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_role_opens_the_same_calls_on_the_stream_as_without_it() {
     let world = World::new();
     world.agree("fr-1");

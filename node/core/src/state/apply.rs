@@ -8,7 +8,7 @@ use super::{
     context::{Applied, Context, answered},
     due, feed, hash_check, level, loss,
     outbox::Pending,
-    requests::{self, Seen},
+    requests::{self, Seen, TimeKeys},
     rules,
     runs::{self, Recorder},
     writer::{Caches, Writer},
@@ -34,13 +34,15 @@ pub fn apply(base: &dyn View, caches: &mut Caches, batches: &[Batch]) -> Result<
     for batch in batches {
         // Only `SetTime` moves the replicated time back, whatever a leader's clock says.
         writer.meta.time_ms = writer.meta.time_ms.max(batch.proposed_at_ms);
-        requests::expire(&mut writer)?;
+        let mut times = TimeKeys::new(writer.view())?;
+        requests::expire(&mut writer, &times)?;
         let mut batch_answers = Vec::with_capacity(batch.proposals.len());
         let mut records = Pending::default();
         for proposal in &batch.proposals {
-            apply_proposal(&mut writer, proposal, &mut records, &mut batch_answers)?;
+            apply_proposal(&mut writer, proposal, &mut records, &mut times, &mut batch_answers)?;
         }
         records.store(&mut writer)?;
+        times.store(&mut writer)?;
         answers.push(batch_answers);
     }
     let (writes, meta) = writer.finish();
@@ -52,6 +54,7 @@ fn apply_proposal(
     writer: &mut Writer<'_>,
     proposal: &Proposal,
     records: &mut Pending,
+    times: &mut TimeKeys,
     answers: &mut Vec<Answer>,
 ) -> Result<(), ViewError> {
     let kept = match proposal.caller.as_ref().zip(proposal.request.as_ref()) {
@@ -83,7 +86,7 @@ fn apply_proposal(
     if let Some(((place, request), answer)) = kept.zip(answers.last())
         && !matches!(answer, Err(Rejection::RulesChanged | Rejection::NotFounded))
     {
-        requests::keep(writer, place, request, answer)?;
+        requests::keep(writer, times, place, request, answer)?;
     }
     Ok(())
 }

@@ -57,8 +57,8 @@ pub const APPROVAL_LEVEL: u32 = 5;
 pub const CALLERS_LEVEL: u32 = 5;
 /// The feature version that introduced the settings of sites.
 pub const SITES_LEVEL: u32 = 5;
-/// The feature version that introduced prepared commands and groups.
-const GROUPS_LEVEL: u32 = 5;
+/// The feature version that introduced prepared commands, groups, and one deduplication time key per entry.
+pub(super) const GROUPS_LEVEL: u32 = 5;
 
 // No match here has a wildcard, so that a new command does not compile until it has a feature version.
 #[deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]

@@ -3,6 +3,11 @@
 //! The first response for (caller, session, sequence) is stored and returned to retries. Replicated limits on age and
 //! count bound the table. Each session has a low watermark (`Floor`) that covers the evicted sequence numbers. A
 //! request at or below it that has no stored response fails with REQUEST_EXPIRED and is never executed again.
+//!
+//! Time keys find the responses that are due for eviction. Evicting one evicts all lower sequence numbers of its session,
+//! so a log entry needs only one time key for each session.
+
+use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
@@ -10,6 +15,7 @@ use super::{
     View, ViewError,
     command::{Answer, Done, Rejection, RequestKey},
     family::{Family, key},
+    level::{GROUPS_LEVEL, read_command_level},
     writer::Writer,
 };
 use crate::{alert::Caller, codec, limits};
@@ -44,6 +50,52 @@ pub(super) struct Place {
     answer_key: Vec<u8>,
     /// Of the session, up to which sequence all is closed.
     closed: u64,
+}
+
+/// The time keys of the log entry that is being applied.
+pub(super) enum TimeKeys {
+    /// Before feature version 5, each response has its own.
+    PerRequest,
+    /// The highest sequence number of each session so far.
+    PerEntry(BTreeMap<TimedSession, u64>),
+}
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct TimedSession {
+    /// A command can set the time within an entry.
+    at_ms: u64,
+    caller: [u8; 16],
+    session: [u8; 16],
+}
+
+impl TimeKeys {
+    pub fn new(view: &dyn View) -> Result<Self, ViewError> {
+        Ok(if read_command_level(view)? < GROUPS_LEVEL { Self::PerRequest } else { Self::PerEntry(BTreeMap::new()) })
+    }
+
+    fn add(&mut self, writer: &mut Writer<'_>, place: &Place, request: &RequestKey) {
+        let at_ms = writer.meta.time_ms;
+        match self {
+            Self::PerRequest => writer.insert(Family::Requests, time_key(at_ms, &place.answer_key), Vec::new()),
+            Self::PerEntry(sessions) => {
+                let session = TimedSession { at_ms, caller: place.caller, session: request.session };
+                let highest = sessions.entry(session).or_default();
+                *highest = request.sequence.max(*highest);
+            }
+        }
+    }
+
+    pub fn store(self, writer: &mut Writer<'_>) -> Result<(), ViewError> {
+        let Self::PerEntry(sessions) = self else { return Ok(()) };
+        for (TimedSession { at_ms, caller, session }, sequence) in sessions {
+            writer.set(
+                Family::Requests,
+                time_key(at_ms, &answer_key(&caller, &session, sequence)),
+                Some(Vec::new()),
+            )?;
+        }
+        Ok(())
+    }
 }
 
 fn caller_key(caller: &Caller) -> [u8; 16] {
@@ -118,13 +170,14 @@ pub fn done_before(view: &dyn View, caller: &Caller, request: &RequestKey) -> Re
 
 pub(super) fn keep(
     writer: &mut Writer<'_>,
+    times: &mut TimeKeys,
     place: Place,
     request: &RequestKey,
     answer: &Answer,
 ) -> Result<(), ViewError> {
     let at_ms = writer.meta.time_ms;
     let kept = Kept { content_hash: request.content_hash, answer: answer.clone(), at_ms };
-    writer.insert(Family::Requests, time_key(at_ms, &place.answer_key), Vec::new());
+    times.add(writer, &place, request);
     writer.insert(Family::Requests, place.answer_key, codec::encode(&kept));
     // The newest so many of a session are kept, whatever their age; what is beyond them is closed many at a time, for
     // finding the first of them costs more than dropping it.
@@ -132,44 +185,52 @@ pub(super) fn keep(
     if closed < place.closed + limits::REQUESTS_CLOSED_AT_ONCE {
         return Ok(());
     }
-    close(writer, &place.caller, &request.session, closed)
+    close(writer, times, &place.caller, &request.session, closed)
 }
 
 /// Raises the floor of a session to `sequence` and drops what it closes.
-fn close(writer: &mut Writer<'_>, caller: &[u8; 16], session: &[u8; 16], sequence: u64) -> Result<(), ViewError> {
+fn close(
+    writer: &mut Writer<'_>,
+    times: &TimeKeys,
+    caller: &[u8; 16],
+    session: &[u8; 16],
+    sequence: u64,
+) -> Result<(), ViewError> {
     let old = floor(writer.view(), caller, session)?.sequence;
     if sequence <= old {
         return Ok(());
     }
-    let mut dropped = Vec::new();
+    let (mut dropped, last) = (Vec::new(), answer_key(caller, session, sequence));
     let mut cursor = View::cursor(writer.view(), Family::Requests);
     cursor.seek(&answer_key(caller, session, old + 1), &key(&[b"a", caller, session]))?;
-    while let Some((key, value)) = cursor.entry() {
-        if key > answer_key(caller, session, sequence).as_slice() {
-            break;
-        }
+    while let Some((key, value)) = cursor.entry().filter(|(key, _)| *key <= last.as_slice()) {
         let kept: Kept = codec::decode(value)?;
-        dropped.push((key.to_vec(), kept.at_ms));
+        dropped.push((key.to_vec(), value.to_vec(), kept.at_ms));
         cursor.next()?;
     }
     drop(cursor);
-    for (key, at_ms) in dropped {
-        writer.set(Family::Requests, time_key(at_ms, &key), None)?;
-        writer.set(Family::Requests, key, None)?;
+    let mut dropped = dropped.into_iter().peekable();
+    while let Some((key, value, at_ms)) = dropped.next() {
+        // This misses the key of another entry in the same millisecond. That one is deleted when it is due.
+        let is_highest = dropped.peek().is_none_or(|(.., next_ms)| *next_ms != at_ms);
+        if is_highest || matches!(times, TimeKeys::PerRequest) {
+            writer.set(Family::Requests, time_key(at_ms, &key), None)?;
+        }
+        writer.replace(Family::Requests, key, Some(value), None);
     }
     set_floor(writer, caller, session, sequence)
 }
 
 /// Closes answers that are older than the time they are kept, and forgets sessions that have been silent for long; a
 /// bounded number at each call.
-pub(super) fn expire(writer: &mut Writer<'_>) -> Result<(), ViewError> {
+pub(super) fn expire(writer: &mut Writer<'_>, times: &TimeKeys) -> Result<(), ViewError> {
     let since = writer.caches.requests_since_ms;
     let (due, since) = take_due(writer, b"t", limits::REQUEST_TTL_MS, since)?;
     writer.caches.requests_since_ms = since;
     for key in due {
         let (caller, session) = owner(&key);
         let sequence = u64::from_be_bytes(key[41..49].try_into().expect("a time key ends in a sequence"));
-        close(writer, &caller, &session, sequence)?;
+        close(writer, times, &caller, &session, sequence)?;
         // Its answer may have been closed before under another time.
         writer.set(Family::Requests, key, None)?;
     }

@@ -1,6 +1,6 @@
 //! Randomness: ids, incarnations, jitter.
 
-use rand::TryRngCore;
+use rand::RngCore;
 
 /// A source of random bytes.
 pub trait Random: Send + Sync + 'static {
@@ -15,11 +15,11 @@ pub trait Random: Send + Sync + 'static {
     }
 }
 
-/// The operating system's.
+/// A cryptographic generator for each thread, which the operating system seeds and reseeds.
 pub struct OsRandom;
 
 impl Random for OsRandom {
     fn fill(&self, bytes: &mut [u8]) {
-        rand::rngs::OsRng.try_fill_bytes(bytes).expect("the operating system gives random bytes");
+        rand::rng().fill_bytes(bytes);
     }
 }

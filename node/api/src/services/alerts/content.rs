@@ -165,9 +165,10 @@ impl Judge for pb::CreateRequest {
     fn judge(&self, api: &Api, here: &Reading) -> Judged {
         let alert = required(&self.alert)?;
         let alert = api.canonical_record(here, Cow::Borrowed(alert))?;
-        let Prepared { content, warnings, shortcut } = api.prepare_new(&alert, here).map_err(refuse)?;
+        let prepared = if self.as_draft { prepare(&alert, None, here) } else { api.prepare_new(&alert, here) };
+        let Prepared { content, warnings, shortcut } = prepared.map_err(refuse)?;
         let command = Command::Create { id: api.new_id(), alert: content, as_draft: self.as_draft };
-        Ok((prepared::Prepared::around(shortcut.filter(|_| !self.as_draft), command), warnings))
+        Ok((prepared::Prepared::around(shortcut, command), warnings))
     }
 }
 

@@ -46,6 +46,8 @@ pub static METHODS: [Method; 20] = [
     method::<pb::ConverseRequest>(),
 ];
 
+pub static SEARCH: &Method = &METHODS[0];
+
 const fn method<M: Operate + Parts + Message + Default>() -> Method {
     Method {
         operation: M::OPERATION,
@@ -56,14 +58,18 @@ const fn method<M: Operate + Parts + Message + Default>() -> Method {
 
 impl Method {
     /// Decodes the request, answers it and encodes the response.
-    pub async fn answer(&self, api: &Api, origin: Origin, request: Bytes) -> Result<Expiring<Bytes>, Status> {
+    pub async fn answer(&self, api: &Api, origin: Box<Origin>, request: Bytes) -> Result<Expiring<Bytes>, Status> {
         let message = (self.decode)(request)?;
-        let response = api.unary_from(origin, message).await?.map(|reply| Bytes::from((self.encode)(reply)));
-        let bytes = response.value.len();
-        if bytes > MESSAGE_BYTES_MAX {
-            let message = format!("the response has {bytes} bytes; at most {MESSAGE_BYTES_MAX} are allowed");
-            return Err(Status::out_of_range(message));
-        }
-        Ok(response)
+        let response = api.unary_from(*origin, message).await?.map(|reply| Bytes::from((self.encode)(reply)));
+        check_response_size(&response.value).map(|()| response)
     }
+}
+
+pub fn check_response_size(response: &[u8]) -> Result<(), Status> {
+    let bytes = response.len();
+    if bytes > MESSAGE_BYTES_MAX {
+        let message = format!("the response has {bytes} bytes; at most {MESSAGE_BYTES_MAX} are allowed");
+        return Err(Status::out_of_range(message));
+    }
+    Ok(())
 }

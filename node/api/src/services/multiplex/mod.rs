@@ -6,11 +6,11 @@
 
 mod group;
 mod methods;
+mod searches;
 
 use std::{
     collections::{BTreeMap, VecDeque, btree_map::Entry},
     mem,
-    sync::Arc,
     time::Duration,
 };
 
@@ -18,23 +18,26 @@ use alert_core::pb::{
     multiplex_service_server::MultiplexService,
     {self},
 };
+use alert_proto::TraceContext;
 use alert_runtime::{
-    backend::{BoxFuture, Deadline},
+    backend::{BoxFuture, Deadline, ForwardedCaller},
     health::Effect,
     limits::{
-        FRAME_GROUP_READS_MAX, FRAMED_REQUEST_BYTES_MAX, FRAMES_MERGED_MAX, PADDED_GROUP_READS_MAX, RESULT_FRAME_BYTES,
-        RETRY_AFTER_MIN,
+        FRAME_GROUP_READS_MAX, FRAME_GROUP_WRITE_BYTES, FRAMED_REQUEST_BYTES_MAX, FRAMES_MERGED_MAX,
+        PADDED_GROUP_READS_MAX, RESULT_FRAME_BYTES, RETRY_AFTER_MIN,
     },
     ops::metric,
     seam::requeue,
 };
+use bytes::Bytes;
 use futures::{FutureExt, StreamExt, future::AbortHandle, stream};
 use prost::Message;
 use tokio::{sync::mpsc, task::JoinSet};
 use tonic::{Request, Response, Status, Streaming};
 
+pub(crate) use self::searches::Gathering;
 use self::{
-    group::{Accepted, Caller, failure},
+    group::{Accepted, Finished},
     methods::{METHODS, Method},
 };
 use super::Reply;
@@ -43,7 +46,7 @@ use crate::{
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
         stream::AnswerStream,
-        unary::{Api, Expiring},
+        unary::{Api, Expiring, Origin},
     },
     request::{
         call::peer_of,
@@ -72,7 +75,8 @@ impl MultiplexService for Api {
 }
 
 struct CallStream {
-    caller: Arc<Caller>,
+    api: Api,
+    peer: ForwardedCaller,
     calls_max: usize,
     frames: Streaming<pb::CallFrame>,
     /// False once the client has closed its side.
@@ -82,10 +86,20 @@ struct CallStream {
     /// Calls whose results have not been passed to the transport, by id.
     in_flight: BTreeMap<u64, AbortHandle>,
     groups: JoinSet<()>,
-    finished: mpsc::UnboundedReceiver<Vec<Expiring<pb::FramedResult>>>,
+    /// Bounded by the limit on calls in flight.
+    results: mpsc::UnboundedSender<Vec<Finished<u64>>>,
+    finished: mpsc::UnboundedReceiver<Vec<Finished<u64>>>,
     /// Results for the next frames.
     ready: VecDeque<Expiring<pb::FramedResult>>,
     _slot: StreamSlot,
+}
+
+/// The accepted calls whose groups are not full yet, by their ids.
+#[derive(Default)]
+struct Unstarted {
+    reads: Vec<Accepted<u64>>,
+    writes: Vec<Accepted<u64>>,
+    write_bytes: usize,
 }
 
 impl CallStream {
@@ -101,7 +115,8 @@ impl CallStream {
         let Aged(aged) = request.extensions().get().cloned().unwrap_or_default();
         let should_move = aged.run_until_cancelled_owned(api.health().sends_away());
         Ok(Self {
-            caller: Arc::new(Caller { api: api.clone(), peer, results }),
+            api: api.clone(),
+            peer,
             calls_max: api.options().calls_per_connection_max as usize,
             frames: request.into_inner(),
             is_reading: true,
@@ -109,6 +124,7 @@ impl CallStream {
             is_stopping: false,
             in_flight: BTreeMap::new(),
             groups: JoinSet::new(),
+            results,
             finished,
             ready: VecDeque::new(),
             _slot,
@@ -139,27 +155,27 @@ impl CallStream {
         Ok(Some(self.pack()))
     }
 
-    async fn collect(&mut self, results: Vec<Expiring<pb::FramedResult>>) {
-        self.ready.extend(results);
+    async fn collect(&mut self, results: Vec<Finished<u64>>) {
+        self.ready.extend(results.into_iter().map(framed));
         if self.ready.len() < self.in_flight.len() {
             // One fsync finishes many groups. Those that are runnable now can share this frame.
             requeue().await;
         }
         while let Ok(more) = self.finished.try_recv() {
-            self.ready.extend(more);
+            self.ready.extend(more.into_iter().map(framed));
         }
     }
 
     fn pack(&mut self) -> pb::ResultFrame {
         let (mut results, mut bytes) = (Vec::with_capacity(self.ready.len()), 0);
-        let now = self.caller.api.host().clock.boot();
+        let now = self.api.host().clock.boot();
         while bytes < RESULT_FRAME_BYTES
-            && let Some(Expiring { value: mut result, fresh_until, .. }) = self.ready.pop_front()
+            && let Some(next) = self.ready.pop_front()
         {
-            if fresh_until.is_some_and(|until| now > until) {
-                let message = "the result became stale while it waited for the caller to read the stream; retry";
-                result = failure(result.id, &ApiError::new(ErrorCode::Behind, message).into()).value;
-            }
+            let result = match next.check_fresh(now) {
+                Ok(()) => next.value,
+                Err(error) => failure(next.value.id, &error.into()).value,
+            };
             bytes += result.encoded_len();
             self.in_flight.remove(&result.id);
             results.push(result);
@@ -169,8 +185,8 @@ impl CallStream {
 
     /// Starts the calls of a frame, and of the frames that have already arrived behind it.
     fn receive(&mut self, mut next: Option<pb::CallFrame>) -> Result<(), Status> {
-        let (arrived, quota_time) = (Deadline::now(), self.caller.api.now());
-        let (mut reads, mut frames, mut calls) = (Vec::new(), 0, 0);
+        let (arrived, quota_time) = (Deadline::now(), self.api.now());
+        let (mut unstarted, mut frames, mut calls) = (Unstarted::default(), 0, 0);
         loop {
             let Some(frame) = next else {
                 self.is_reading = false;
@@ -178,22 +194,21 @@ impl CallStream {
             };
             frames += 1;
             calls += frame.calls.len() as u64;
-            self.accept(frame, arrived, quota_time, &mut reads)?;
+            self.accept(frame, arrived, quota_time, &mut unstarted)?;
             if frames == FRAMES_MERGED_MAX as u64 || !self.ready.is_empty() {
                 break;
             }
             let Some(frame) = self.frames.message().now_or_never() else { break };
             next = frame?;
         }
-        if !reads.is_empty() {
-            self.start(arrived, reads);
-        }
+        self.start(arrived, unstarted.writes);
+        self.start(arrived, unstarted.reads);
         metrics::counter!(metric::MULTIPLEXED_FRAMES).increment(frames);
         metrics::counter!(metric::MULTIPLEXED_CALLS).increment(calls);
         Ok(())
     }
 
-    /// Starts the writes and full groups of reads. Leaves the remaining reads in `reads`.
+    /// Starts the groups that become full, and leaves the remaining calls in `unstarted`.
     ///
     /// # Errors
     /// The frame violates the protocol, which ends the stream.
@@ -202,14 +217,15 @@ impl CallStream {
         frame: pb::CallFrame,
         arrived: Deadline,
         quota_time: Now,
-        reads: &mut Vec<Accepted>,
+        unstarted: &mut Unstarted,
     ) -> ApiResult<()> {
         if frame.calls.len() > self.calls_max {
             let message = format!("{} calls in one frame; at most {} are allowed", frame.calls.len(), self.calls_max);
             return Err(ApiError::field("calls", "TOO_MANY", message));
         }
-        let longest = self.caller.api.options().deadline_max;
-        let group_max = if self.caller.is_padded() { PADDED_GROUP_READS_MAX } else { FRAME_GROUP_READS_MAX };
+        let longest = self.api.options().deadline_max;
+        let is_padded = self.api.pads(&self.peer.caller);
+        let group_max = if is_padded { PADDED_GROUP_READS_MAX } else { FRAME_GROUP_READS_MAX };
         for call in frame.calls {
             let method = self.admit(&call);
             let Entry::Vacant(place) = self.in_flight.entry(call.id) else {
@@ -226,15 +242,22 @@ impl CallStream {
             };
             let timeout = (call.timeout_us > 0).then(|| Duration::from_micros(call.timeout_us));
             let deadline = deadline::after(arrived, timeout, longest);
-            let call = Accepted { id: call.id, method, deadline, quota_time, request: call.request, cancellation };
-            if !call.is_read() {
-                // Validating a record takes long enough to delay the other calls of a group.
-                self.start(arrived, vec![call]);
+            let (trace, quota_time) = (TraceContext::from_message(&call.request), Some(quota_time));
+            let origin = Box::new(Origin { trace, quota_time, ..Origin::new(self.peer.clone(), deadline) });
+            let call = Accepted { to: call.id, method, origin, request: call.request, cancellation };
+            if call.is_read() {
+                unstarted.reads.push(call);
+                if unstarted.reads.len() == group_max {
+                    self.start(arrived, mem::take(&mut unstarted.reads));
+                }
                 continue;
             }
-            reads.push(call);
-            if reads.len() == group_max {
-                self.start(arrived, mem::take(reads));
+            unstarted.write_bytes += call.request.len();
+            unstarted.writes.push(call);
+            // A write is padded from its own start, which must not depend on the writes before it.
+            if is_padded || unstarted.write_bytes >= FRAME_GROUP_WRITE_BYTES {
+                unstarted.write_bytes = 0;
+                self.start(arrived, mem::take(&mut unstarted.writes));
             }
         }
         frame.cancelled.iter().filter_map(|id| self.in_flight.get(id)).for_each(AbortHandle::abort);
@@ -260,7 +283,29 @@ impl CallStream {
         METHODS.get(call.method as usize).ok_or_else(unknown)
     }
 
-    fn start(&mut self, arrived: Deadline, calls: Vec<Accepted>) {
-        self.groups.spawn(group::run(Arc::clone(&self.caller), arrived, calls));
+    fn start(&mut self, arrived: Deadline, calls: Vec<Accepted<u64>>) {
+        if calls.is_empty() {
+            return;
+        }
+        let results = self.results.clone();
+        // Sending fails only if the stream has ended.
+        self.groups.spawn(group::run(self.api.clone(), arrived, calls, move |finished| drop(results.send(finished))));
     }
+}
+
+fn framed(Finished { to: id, outcome, .. }: Finished<u64>) -> Expiring<pb::FramedResult> {
+    match outcome {
+        Ok(response) => response.map(|response| pb::FramedResult { id, response, ..Default::default() }),
+        Err(status) => failure(id, &status),
+    }
+}
+
+fn failure(id: u64, status: &Status) -> Expiring<pb::FramedResult> {
+    Expiring::never(pb::FramedResult {
+        id,
+        code: status.code() as i32,
+        response: Bytes::new(),
+        error: status.message().into(),
+        error_details: Bytes::copy_from_slice(status.details()),
+    })
 }

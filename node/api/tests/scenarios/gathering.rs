@@ -1,0 +1,102 @@
+//! Unary searches that arrive together. Time is virtual, and one thread runs all tasks, so they form one group.
+
+use std::{sync::atomic::Ordering, time::Duration};
+
+use alert_api::internal::Class;
+use alert_proto::Gap;
+use alert_runtime::backend::Level;
+use futures::future::join_all;
+use tokio::time::{Instant, sleep, timeout};
+use tonic::Request;
+
+use super::*;
+
+type Answer = Result<Response<pb::SearchResponse>, Status>;
+
+/// Sends the searches at once, each over its own connection.
+async fn together(world: &World, searches: Vec<(Caller, Request<pb::SearchRequest>)>) -> Vec<Answer> {
+    let mut ready = Vec::new();
+    for (caller, request) in searches {
+        ready.push((world.search(caller).await, request));
+    }
+    sleep(Duration::from_millis(100)).await;
+    world.store.levels.lock().clear();
+    join_all(ready.into_iter().map(|(mut client, request)| async move { client.search(request).await })).await
+}
+
+fn by(caller: Caller) -> (Caller, Request<pb::SearchRequest>) {
+    (caller, Request::new(search(context())))
+}
+
+/// The number of candidates, or the error code.
+fn found(answer: &Answer) -> String {
+    match answer {
+        Ok(response) => response.get_ref().sources[0].candidates.len().to_string(),
+        Err(status) => detail_of(status).unwrap().code,
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn searches_share_a_snapshot_and_each_keeps_its_rights_result_and_audit_record() {
+    let world = World::new();
+    world.create(1, "discreet-check");
+    let open = || caller(Role::SearchOpen, "met");
+    let purpose = code("purpose", "no-such-purpose");
+    let unknown = Request::new(search(context().map(|it| pb::CallContext { purpose, ..it })));
+    let operator = by(caller(Role::Operator, "nca"));
+    let answers =
+        together(&world, vec![by(nca()), by(open()), (nca(), unknown), operator, by(nca()), by(open())]).await;
+    let found = Vec::from_iter(answers.iter().map(found));
+    assert_eq!(found, ["1", "0", "UNKNOWN_CODE", "NOT_PERMITTED", "1", "0"]);
+    assert_eq!(*world.store.levels.lock(), [Level::Bounded(Duration::from_secs(1))]);
+    world.audit.outcomes(answers.len()).await;
+    let entries = world.audit.entries.lock().clone();
+    let served = entries.iter().filter(|it| it.outcome == tonic::Code::Ok);
+    let disclosed = Vec::from_iter(served.map(|it| (it.caller.role, it.disclosed.len())));
+    assert_eq!(disclosed, [(Role::Bureau, 1), (Role::SearchOpen, 0), (Role::Bureau, 1), (Role::SearchOpen, 0)]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn gaps_are_read_once_for_a_group_and_every_response_names_them() {
+    let world = World::new();
+    world.api.await_load();
+    let mut reads = Vec::new();
+    // The first search fills the caches.
+    for count in [1, 1, 8] {
+        world.store.reads.store(0, Ordering::Relaxed);
+        for answer in together(&world, (0..count).map(|_| by(nca())).collect()).await {
+            let response = answer.unwrap();
+            assert_eq!(response.metadata().get_all(Gap::HEADER).iter().count(), 1);
+            assert_eq!(response.get_ref().sources[1].status(), pb::SourceStatus::Unavailable);
+        }
+        reads.push(world.store.reads.load(Ordering::Relaxed));
+    }
+    assert!(reads[2] <= 8 * reads[1] - 7, "{reads:?}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_partner_shares_nothing_with_other_callers() {
+    let world = World::new();
+    world.agree("fr-1");
+    let abroad = (partner(), Request::new(search(under("fr-1"))));
+    let answers = together(&world, vec![by(nca()), abroad, by(nca())]).await;
+    let tokens = Vec::from_iter(answers.into_iter().map(|it| it.unwrap().into_inner().answer.unwrap().token));
+    assert!(tokens[0] == tokens[2] && tokens[0] != tokens[1]);
+    assert_eq!(world.store.levels.lock().len(), 2);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_waiting_search_delays_no_other_and_frees_its_slot_when_its_caller_leaves() {
+    let world = World::new();
+    let (mut slow, mut quick) = (world.search(nca()).await, world.search(nca()).await);
+    let (began, waiting) = (Instant::now(), pb::SearchRequest { read: world.ahead(), ..search(context()) });
+    let answered = async {
+        quick.search(search(context())).await.unwrap();
+        assert_eq!(world.api.admission().under_way(Class::Search), 1);
+        began.elapsed()
+    };
+    let (left, took) = tokio::join!(timeout(Duration::from_secs(1), slow.search(waiting)), answered);
+    assert!(left.is_err() && took < Duration::from_millis(100), "{took:?}");
+    sleep(Duration::from_millis(100)).await;
+    assert_eq!(world.api.admission().under_way(Class::Search), 0);
+}
