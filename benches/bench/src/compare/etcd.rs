@@ -107,9 +107,8 @@ pub(super) struct GatewayGets {
 }
 
 impl GatewayGets {
-    pub fn work(etcd: &Etcd, member: usize, keys: u64) -> anyhow::Result<Arc<dyn Work>> {
-        let client = reqwest::Client::builder().no_proxy().http1_only().build()?;
-        Ok(Arc::new(Self { client, url: format!("{}/v3/kv/range", etcd.client_url(member)), keys }))
+    pub fn work(client: reqwest::Client, etcd: &Etcd, member: usize, keys: u64) -> Arc<dyn Work> {
+        Arc::new(Self { client, url: format!("{}/v3/kv/range", etcd.client_url(member)), keys })
     }
 
     async fn get(&self, number: u64) -> anyhow::Result<()> {

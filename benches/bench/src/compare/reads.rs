@@ -17,7 +17,7 @@ use super::{
 };
 use crate::{
     floor::{self, Floor},
-    mix::Searches,
+    mix::{Searches, http_client},
     report::Report,
     target::{Records, Target},
 };
@@ -75,7 +75,7 @@ pub(super) async fn compare(
             let gets = Gets::of(etcd, member, connections, keys, serializable).await?;
             contenders.push(Contender::new(name, gets.work(), etcd.pids()));
         }
-        contenders.push(Contender::new(GATEWAY, GatewayGets::work(etcd, member, keys)?, etcd.pids()));
+        contenders.push(Contender::new(GATEWAY, GatewayGets::work(http_client(target)?, etcd, member, keys), etcd.pids()));
     }
     let title = format!("Reads from one follower, {clients} concurrent calls over {connections} connections");
     let rounds = Rounds { clients, rounds: options.rounds, time: options.time };

@@ -30,10 +30,8 @@ impl HttpSearches {
         let nodes = target.cluster().context("the HTTP address of an external cluster is unknown")?.nodes();
         let node = nodes.iter().find(|node| node.client_address().is_ok_and(|address| address == at));
         let address = node.with_context(|| format!("no node listens at {at}"))?.http_address()?;
-        let mut tls = Arc::unwrap_or_clone(target.tls(roles::SEARCH)?.config());
-        tls.alpn_protocols = vec![b"http/1.1".to_vec()];
         Ok(Self {
-            client: reqwest::Client::builder().no_proxy().tls_backend_preconfigured(tls).build()?,
+            client: http_client(target)?,
             url: format!("https://{address}/v1/search"),
             queries: queries.iter().map(|query| to_json(query.clone())).collect(),
         })
@@ -49,6 +47,13 @@ impl HttpSearches {
         anyhow::ensure!(response["sources"][0]["status"] == "SOURCE_STATUS_COMPLETE", "not searched: {response}");
         Ok(())
     }
+}
+
+/// An HTTP/1.1 client, which presents the `search` certificate if a URL asks for TLS.
+pub(crate) fn http_client(target: &Target) -> anyhow::Result<reqwest::Client> {
+    let mut tls = Arc::unwrap_or_clone(target.tls(roles::SEARCH)?.config());
+    tls.alpn_protocols = vec![b"http/1.1".to_vec()];
+    Ok(reqwest::Client::builder().no_proxy().tls_backend_preconfigured(tls).build()?)
 }
 
 fn to_json(query: pb::Query) -> String {

@@ -15,6 +15,7 @@ mod stub;
 mod write;
 
 pub use border::Border;
+pub(crate) use http::http_client;
 pub use import::Import;
 pub use passengers::{PASSENGERS, Passengers};
 pub use searches::Searches;
