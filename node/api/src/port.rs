@@ -4,6 +4,8 @@
 //! its callers away: with GOAWAY over HTTP/2, and with `Connection: close` over HTTP/1.1. Calls in flight go on. It
 //! does the same when a connection reaches its maximum age, so that a node that returns gets its share of the callers.
 
+mod executor;
+
 use std::{
     convert::Infallible,
     future::pending,
@@ -28,7 +30,7 @@ use futures::{FutureExt, TryFutureExt};
 use http::{HeaderValue, Request, Response, Version, header::CONNECTION};
 use hyper::{body::Incoming, service::service_fn};
 use hyper_util::{
-    rt::{TokioExecutor, TokioIo, TokioTimer},
+    rt::{TokioIo, TokioTimer},
     server::conn::auto::Builder,
 };
 use tokio::{
@@ -40,10 +42,15 @@ use tokio_util::sync::CancellationToken;
 use tonic::body::Body;
 use tower::{Service, ServiceExt};
 
+use self::executor::Streams;
 use super::{
     admission::Account,
     pipeline::unary::Api,
-    request::peer::{Aged, PeerStream, peer_stream},
+    request::{
+        officer::Officer,
+        operations::SEARCH,
+        peer::{Aged, PeerStream, peer_stream},
+    },
 };
 
 /// A new connection is kept for a twentieth of the time that the node has sent callers away, within these bounds. At
@@ -107,12 +114,14 @@ async fn serve_connection<S: Routes + Clone + Send + Sync + 'static>(
     let (peer, opened_at, first) = (stream.rider().peer.clone(), Instant::now(), OnceLock::new());
     // These roles ask about this very node, above all when it does not serve.
     let may_move = !matches!(peer.0.caller.role, Role::Operator | Role::Auditor);
-    let aged = CancellationToken::new();
+    let (aged, streams, is_padded) = (CancellationToken::new(), Streams::default(), api.pads(&peer.0.caller));
     let service = service_fn(|mut request: Request<Incoming>| {
         let (version, _) = first.get_or_init(|| (request.version(), request.uri().authority().cloned()));
         let is_http1 = *version < Version::HTTP_2;
         let health = (is_http1 && may_move).then(|| api.health().clone());
         let is_aged = is_http1 && aged.is_cancelled();
+        let is_search = request.uri().path() == SEARCH.method;
+        streams.keep_next(is_search && !is_padded && !request.headers().contains_key(Officer::HEADER));
         request.extensions_mut().insert(peer.clone());
         if request.uri().path().ends_with("MultiplexService/Open") {
             request.extensions_mut().insert(Aged(aged.clone()));
@@ -128,8 +137,8 @@ async fn serve_connection<S: Routes + Clone + Send + Sync + 'static>(
     let calls_max = api.options().calls_per_connection_max;
     let builder = match protocol {
         // The multiplexed stream never ends, so it must not take the slot of a call.
-        Protocol::Grpc => builder(calls_max.saturating_add(1)).http2_only(),
-        Protocol::Http => builder(calls_max),
+        Protocol::Grpc => builder(streams.clone(), calls_max.saturating_add(1)).http2_only(),
+        Protocol::Http => builder(streams.clone(), calls_max),
     };
     let mut connection = pin!(builder.serve_connection(TokioIo::new(stream), service));
     // hyper's timers start only once the first bytes have shown the HTTP version.
@@ -174,19 +183,26 @@ async fn serve_connection<S: Routes + Clone + Send + Sync + 'static>(
             () = too_old => {}
         }
     };
-    let serving = match protocol {
-        // Calls that finish together then share one TLS record and system call.
-        Protocol::Grpc => requeued(&mut connection).left_future(),
-        Protocol::Http => (&mut connection).right_future(),
+    let served = async {
+        let serving = match protocol {
+            // Calls that finish together then share one TLS record and system call.
+            Protocol::Grpc => requeued(&mut connection).left_future(),
+            Protocol::Http => (&mut connection).right_future(),
+        };
+        tokio::select! {
+            biased;
+            result = serving => result,
+            true = unused => Ok(()),
+            _ = api.stopping().run_until_cancelled(should_move) => {
+                connection.as_mut().graceful_shutdown();
+                connection.await
+            }
+        }
     };
     let result = tokio::select! {
         biased;
-        result = serving => result,
-        true = unused => return,
-        _ = api.stopping().run_until_cancelled(should_move) => {
-            connection.as_mut().graceful_shutdown();
-            connection.await
-        }
+        result = served => result,
+        never = streams.run() => match never {},
     };
     if let Err(error) = result {
         tracing::debug!(%error, "a caller's connection failed");
@@ -205,8 +221,8 @@ fn is_own_address(api: &Api, authority: &str) -> bool {
     named.map(|node| node.node_id).eq([api.store().node().node_id])
 }
 
-fn builder(streams_max: u32) -> Builder<TokioExecutor> {
-    let mut builder = Builder::new(TokioExecutor::new());
+fn builder(streams: Streams, streams_max: u32) -> Builder<Streams> {
+    let mut builder = Builder::new(streams);
     builder
         .http1()
         .timer(TokioTimer::new())

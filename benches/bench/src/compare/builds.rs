@@ -14,7 +14,7 @@ use clap::{Args, ValueEnum};
 use super::part;
 use crate::{
     cpu,
-    load::{Work, closed},
+    load::{Work, closed, connect},
     mix::{Searches, Subjects, Write},
     report::{Report, Table},
     row,
@@ -93,6 +93,7 @@ impl Side {
             }
             None => Write::new(&target, &records, Subjects::Objects, CONNECTIONS)?.work(),
         };
+        connect(&work, clients, u64::from(u32::MAX) << 32).await;
         Ok(Self { target, work, clients, rates: Vec::new(), requests: 0, cpu_us: 0 })
     }
 

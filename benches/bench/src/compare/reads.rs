@@ -75,7 +75,11 @@ pub(super) async fn compare(
             let gets = Gets::of(etcd, member, connections, keys, serializable).await?;
             contenders.push(Contender::new(name, gets.work(), etcd.pids()));
         }
-        contenders.push(Contender::new(GATEWAY, GatewayGets::work(http_client(target)?, etcd, member, keys), etcd.pids()));
+        contenders.push(Contender::new(
+            GATEWAY,
+            GatewayGets::work(http_client(target)?, etcd, member, keys),
+            etcd.pids(),
+        ));
     }
     let title = format!("Reads from one follower, {clients} concurrent calls over {connections} connections");
     let rounds = Rounds { clients, rounds: options.rounds, time: options.time };

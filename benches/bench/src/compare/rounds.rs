@@ -5,7 +5,7 @@ use std::{sync::Arc, time::Duration};
 use crate::{
     commands::load::measured_of,
     floor::Floor,
-    load::{Work, closed, median},
+    load::{Work, closed, connect, median},
     report::Table,
     row,
 };
@@ -51,9 +51,8 @@ impl Rounds {
     pub async fn run(&self, contenders: Vec<Contender>) -> anyhow::Result<Results> {
         let mut results: Vec<_> = contenders.iter().map(|contender| (contender.name.clone(), Vec::new())).collect();
         let mut first = 0;
-        // Opening hundreds of TLS connections takes longer than a round's warm-up.
         for contender in &contenders {
-            closed(&contender.work, self.clients, first, Duration::ZERO, WARM_UP).await;
+            connect(&contender.work, self.clients, first).await;
             first += 1 << 32;
         }
         for round in 0..self.rounds {

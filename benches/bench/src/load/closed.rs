@@ -46,6 +46,16 @@ pub async fn closed(work: &Arc<dyn Work>, clients: usize, first: u64, warm_up: D
     all
 }
 
+/// Opens the connections of `clients`, some at a time. A node drops handshakes that stall in a burst of hundreds, and
+/// they would take longer than a warm-up. Numbers begin at `first`, and stay within 2^32 of it.
+pub async fn connect(work: &Arc<dyn Work>, clients: usize, first: u64) {
+    const AT_ONCE: usize = 32;
+    for step in 1..=clients.div_ceil(AT_ONCE) {
+        let first = first + ((step as u64) << 20);
+        closed(work, clients.min(step * AT_ONCE), first, Duration::ZERO, Duration::from_millis(50)).await;
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use futures::future::BoxFuture;

@@ -11,7 +11,7 @@ use std::{collections::BTreeMap, time::Duration};
 use futures::future::BoxFuture;
 use hdrhistogram::Histogram;
 
-pub use closed::closed;
+pub use closed::{closed, connect};
 pub use open::open;
 
 /// Longest latency that a histogram holds, in microseconds: a minute.

@@ -1,5 +1,5 @@
 //! The part of a fixture that needs feature version 5: notices on hits, a restriction of an erased alert, a draft
-//! change under the two-officer rule, an added caller and a stored officer policy.
+//! change under the two-officer rule, an added caller, a stored officer policy and a site's maximum age.
 
 use alert_client::pb;
 use alert_synth::plain;
@@ -49,6 +49,11 @@ pub(super) async fn fill(cluster: &LocalCluster) -> anyhow::Result<Vec<Question>
     alert.identities = plain::person(123, String::new()).identities;
     let draft = pb::DraftChangeRequest { context: None, alert: Some(alert), expected_version: 1 };
     questions.push(Question::Record(bureau.draft_change(draft).await?.alert_id));
+
+    let policy = manager(cluster, "policy")?;
+    let site = policy.sites(Default::default()).await?.sites.pop().context("the node's site")?.name;
+    policy.put_max_age(pb::PutMaxAgeRequest { context: None, site, max_age_s: 600 }).await?;
+    questions.push(Question::MaxAges);
 
     let (name, role, authority) = ("fixture-desk".into(), "search".into(), "met".into());
     let caller = Some(pb::AddedCaller { name, role, authority, ..Default::default() });

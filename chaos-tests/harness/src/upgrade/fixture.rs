@@ -76,6 +76,7 @@ pub(super) enum Question {
     ApprovalRule,
     AddedCallers,
     OfficerPolicy,
+    MaxAges,
     /// The answer is whether an unverified officer may approve the alert.
     ClaimedApproval(String),
 }
@@ -180,6 +181,10 @@ impl Question {
             Self::OfficerPolicy => {
                 let answer = client("operator")?.officer_policy(Default::default()).await;
                 answer.map(|answer| json::to_value(&answer)["policy"].take())
+            }
+            Self::MaxAges => {
+                let answer = client("operator")?.sites(Default::default()).await;
+                answer.map(|answer| answer.sites.iter().map(|site| site.max_age_s).collect())
             }
             Self::ClaimedApproval(id) => {
                 let second = bureau.with_defaults(|defaults| defaults.officer_ref = "second-officer".into());
