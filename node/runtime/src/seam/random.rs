@@ -1,6 +1,6 @@
 //! Randomness: ids, incarnations, jitter.
 
-use rand::RngCore;
+use rand::TryRngCore;
 
 /// A source of random bytes.
 pub trait Random: Send + Sync + 'static {
@@ -15,11 +15,11 @@ pub trait Random: Send + Sync + 'static {
     }
 }
 
-/// A cryptographic generator for each thread, which the operating system seeds and reseeds.
+/// The operating system's.
 pub struct OsRandom;
 
 impl Random for OsRandom {
     fn fill(&self, bytes: &mut [u8]) {
-        rand::rng().fill_bytes(bytes);
+        rand::rngs::OsRng.try_fill_bytes(bytes).expect("the operating system gives random bytes");
     }
 }
