@@ -173,6 +173,20 @@ async fn each_write_of_a_frame_has_its_own_result_and_takes_effect_once() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_request_that_does_not_decode_is_not_counted_as_an_internal_error() {
+    let recorder = metrics_exporter_prometheus::PrometheusBuilder::new().build_recorder();
+    let _recording = metrics::set_default_local_recorder(&recorder);
+    let world = World::new();
+    let mut client = Client::of(&world, nca()).await;
+    let call = |id| client.call(id, &search(context()));
+    client.send([call(1), pb::FramedCall { request: vec![0xff].into(), ..call(2) }, call(3)]);
+    assert_eq!(client.outcomes(3).await, "1 Ok, 2 Internal, 3 Ok");
+    let metrics = recorder.handle().render();
+    let calls = Vec::from_iter(metrics.lines().filter(|line| line.starts_with("alertstore_calls_total")));
+    assert_eq!(calls, [r#"alertstore_calls_total{method="search",code="OK"} 2"#]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_role_opens_the_same_calls_on_the_stream_as_without_it() {
     let world = World::new();
     world.agree("fr-1");

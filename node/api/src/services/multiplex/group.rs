@@ -26,7 +26,11 @@ use crate::{
         frame::Frame,
         unary::{Api, Expiring, Origin},
     },
-    request::{call::next_step, observe, operations::Kind},
+    request::{
+        call::next_step,
+        observe,
+        operations::{Kind, Operation},
+    },
 };
 
 /// The encoded response of a call, or its error.
@@ -50,7 +54,8 @@ impl<To> Accepted<To> {
 pub struct Finished<To> {
     pub to: To,
     pub outcome: Outcome,
-    method: &'static Method,
+    /// `None` if the request did not decode. Its code is INTERNAL, but it is no failure of the node.
+    counts_for: Option<&'static Operation>,
 }
 
 impl<To> Finished<To> {
@@ -101,6 +106,8 @@ async fn answer<To>(api: &Api, frame: Option<&Arc<Frame>>, call: Accepted<To>) -
     let Accepted { to, method, mut origin, request, cancellation } = call;
     let padded = frame.filter(|_| api.pads(&origin.peer.caller));
     origin.frame = frame.cloned();
+    let request = (method.decode)(request);
+    let counts_for = request.is_ok().then_some(method.operation);
     // A panic fails only its own call.
     let work = AssertUnwindSafe(Box::pin(method.answer(api, origin, request))).catch_unwind();
     let mut work = pin!(Abortable::new(work, cancellation));
@@ -113,7 +120,7 @@ async fn answer<To>(api: &Api, frame: Option<&Arc<Frame>>, call: Accepted<To>) -
         Ok(Err(_)) => Err(ApiError::internal("a call panicked").into()),
         Err(Aborted) => Err(Status::cancelled("the caller cancelled the call")),
     };
-    let finished = Finished { to, outcome, method };
+    let finished = Finished { to, outcome, counts_for };
     // The pipeline does not pad these results. Here their time would reveal how long the frame's other calls took.
     let is_unpadded = is_immediate || matches!(finished.code(), Code::Cancelled | Code::ResourceExhausted);
     if let Some(frame) = padded.filter(|_| is_unpadded) {
@@ -126,10 +133,11 @@ async fn answer<To>(api: &Api, frame: Option<&Arc<Frame>>, call: Accepted<To>) -
 /// Records the metrics, once for each run of equal calls.
 fn count<To>(arrived: Deadline, finished: &[Finished<To>]) {
     let took = arrived.elapsed();
-    for equal in finished.chunk_by(|one, next| std::ptr::eq(one.method, next.method) && one.code() == next.code()) {
+    let labels = |call: &Finished<To>| (call.counts_for.map(|operation| operation.name), call.code());
+    for equal in finished.chunk_by(|one, next| labels(one) == labels(next)) {
         // No call that its caller cancels is counted.
-        if equal[0].code() != Code::Cancelled {
-            observe::calls(equal[0].method.operation, equal[0].code(), took, equal.len());
+        if let Some(operation) = equal[0].counts_for.filter(|_| equal[0].code() != Code::Cancelled) {
+            observe::calls(operation, equal[0].code(), took, equal.len());
         }
     }
 }

@@ -15,9 +15,11 @@ use crate::{
     request::operations::Operation,
 };
 
+pub type Decoded = Result<Box<dyn AnyOperate>, Status>;
+
 pub struct Method {
     pub operation: &'static Operation,
-    decode: fn(Bytes) -> Result<Box<dyn AnyOperate>, Status>,
+    pub decode: fn(Bytes) -> Decoded,
     encode: fn(AnyReply) -> Vec<u8>,
 }
 
@@ -57,10 +59,9 @@ const fn method<M: Operate + Parts + Message + Default>() -> Method {
 }
 
 impl Method {
-    /// Decodes the request, answers it and encodes the response.
-    pub async fn answer(&self, api: &Api, origin: Box<Origin>, request: Bytes) -> Result<Expiring<Bytes>, Status> {
-        let message = (self.decode)(request)?;
-        let response = api.unary_from(*origin, message).await?.map(|reply| Bytes::from((self.encode)(reply)));
+    /// Answers a request and encodes the response.
+    pub async fn answer(&self, api: &Api, origin: Box<Origin>, request: Decoded) -> Result<Expiring<Bytes>, Status> {
+        let response = api.unary_from(*origin, request?).await?.map(|reply| Bytes::from((self.encode)(reply)));
         check_response_size(&response.value).map(|()| response)
     }
 }
