@@ -184,7 +184,8 @@ impl Question {
             }
             Self::MaxAges => {
                 let answer = client("operator")?.sites(Default::default()).await;
-                answer.map(|answer| answer.sites.iter().map(|site| site.max_age_s).collect())
+                // A restored node may be at a further site, which has no setting.
+                answer.map(|answer| answer.sites.iter().map(|site| site.max_age_s).filter(|age| *age > 0).collect())
             }
             Self::ClaimedApproval(id) => {
                 let second = bureau.with_defaults(|defaults| defaults.officer_ref = "second-officer".into());
