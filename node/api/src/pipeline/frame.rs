@@ -30,7 +30,7 @@ type SharedRead = Shared<BoxFuture<'static, Result<(ReadHandle, SharedToken), Re
 
 type AuditReply = oneshot::Sender<Result<Receipt, AuditError>>;
 
-/// A [`Reading`], with the rest of what `Api::look` reads of a call. The reading itself has the caller.
+/// A [`Reading`], with the rest of what `Api::decide` reads of a call. The reading itself has the caller.
 struct Decided {
     reading: Reading,
     operation: &'static Operation,
@@ -46,7 +46,8 @@ impl Decided {
         self.reading.token.as_ref().is_some_and(|token| Arc::ptr_eq(token, snapshot))
             && self.operation.method == call.operation.method
             && self.access_revision == call.access_revision
-            && (self.purpose == call.context.purpose() && self.agreement_id == context.agreement_id)
+            && self.purpose == call.context.purpose()
+            && self.agreement_id == context.agreement_id
             && self.relayed == context.relayed
             && self.reading.viewer.caller() == call.caller()
     }
