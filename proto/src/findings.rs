@@ -29,7 +29,7 @@ impl Findings {
 
     /// The code of a warning: some of the persons left out are worth a second look.
     pub const SECOND_LOOK: &'static str = "SECOND_LOOK";
-    /// The code of a warning: all persons left out are probably chance namesakes.
+    /// The code of a warning: many persons match as well as those left out. The person sought may be among them.
     pub const CHANCE_NAMESAKES: &'static str = "CHANCE_NAMESAKES";
 
     /// The findings of one search.

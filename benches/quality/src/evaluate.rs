@@ -22,6 +22,7 @@ use anyhow::Result;
 
 use crate::{
     linked::{self, Linked},
+    policy::Policy,
     population::{Population, Question, Script, id},
     store::OneLabel,
     tally::Tally,
@@ -309,6 +310,7 @@ pub fn evaluate(
         let answer = batch.search(&parsed, SearchLimits::default())?;
         let took = processor_time() - started;
         let wanted = task.wanted.map(id);
+        let policy = Policy::first_to_refer(&answer, wanted, batch.needs_second_look());
         let is_silent = answer.truncation.is_none() && answer.coincidences == 0;
         let missed = task.wanted.filter(|_| is_silent && !answer.found.iter().any(|found| Some(found.id) == wanted));
         let is_lost = missed.is_some_and(|number| {
@@ -328,6 +330,7 @@ pub fn evaluate(
         outcome.file(task, |tally| {
             tally.add(&answer, wanted, took);
             tally.lost_by_index += u64::from(is_lost);
+            policy.into_iter().for_each(|policy| tally.first_referred[policy as usize] += 1);
         });
         if wanted.is_none() && answer.found.is_empty() {
             outcome.without_hit.entry(task.series).or_default().add(&answer, wanted, took);

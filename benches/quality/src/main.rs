@@ -22,6 +22,7 @@ mod documents;
 mod evaluate;
 mod febrl;
 mod linked;
+mod policy;
 mod population;
 mod report;
 mod speed;
@@ -197,6 +198,7 @@ fn main() -> Result<()> {
         report::print_reasons(&outcome);
         report::print_cuts(&outcome);
         report::print_second_looks(&outcome);
+        policy::print(&outcome);
         report::print_slowest(&outcome, arguments.slowest);
         if arguments.asks_for("document") {
             documents::measure(view, &population, arguments.queries, arguments.fault_seed, &shipped)?;

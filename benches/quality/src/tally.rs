@@ -7,6 +7,8 @@ use alert_core::{
     search::{Grade, SearchAnswer},
 };
 
+use crate::policy::Policy;
+
 /// Counts of one series.
 #[derive(Debug, Default, Clone)]
 pub struct Tally {
@@ -32,6 +34,8 @@ pub struct Tally {
     pub left_out: u64,
     /// The scorer accepts the wanted record, but the response neither has it nor reports truncation or suppression.
     pub lost_by_index: u64,
+    /// The searches that each [`Policy`] is the first to refer.
+    pub first_referred: [u64; Policy::ALL.len()],
     /// Sums of the search's own counters.
     pub names: u64,
     pub patterns: u64,
@@ -85,6 +89,7 @@ impl Tally {
         self.truncated += other.truncated;
         self.left_out += other.left_out;
         self.lost_by_index += other.lost_by_index;
+        self.first_referred.iter_mut().zip(other.first_referred).for_each(|(own, more)| *own += more);
         self.names += other.names;
         self.patterns += other.patterns;
         self.scored += other.scored;

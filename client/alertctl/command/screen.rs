@@ -66,8 +66,12 @@ pub async fn run(app: &App, arguments: Screen) -> Result<Exit, Failure> {
     let context = Some(pb::CallContext { search_id: search_id.clone(), ..Default::default() });
     let namesakes = if arguments.with_coincidences { Namesakes::Show } else { Namesakes::Count };
     let client = app.client.accepting_age(Duration::from_secs(arguments.accept_age.unwrap_or(0).into()));
-    let mut result =
-        client.screen_lists(BatchOptions { context, ..Default::default() }, reader.into_lists(), namesakes).await?;
+    let lists = reader.into_lists();
+    for (list, layout) in lists.iter().filter_map(|list| Some((&list.manifest, list.starter_layout.as_ref()?))) {
+        eprintln!("# A layout file to start from, for {}.", present::one_line(&title(list)));
+        layout.lines().for_each(|line| eprintln!("{}", present::one_line(line)));
+    }
+    let mut result = client.screen_lists(BatchOptions { context, ..Default::default() }, lists, namesakes).await?;
     if app.output.is_csv() {
         app.output.text(&csv(&result))?;
         say(summary(&result));
@@ -172,7 +176,7 @@ pub fn details(found: &Screened) -> Vec<String> {
             screening::matched_on(it)
         )
     };
-    let advice = if found.needs_second_look() { ", SECOND LOOK" } else { ", probably chance" };
+    let advice = if found.needs_second_look() { ", SECOND LOOK" } else { ", not ruled out" };
     let left_out = (found.coincidences > 0).then(|| format!("{} left out{advice}", found.coincidences));
     found
         .candidates

@@ -127,7 +127,10 @@ impl<'a> Writer<'a> {
         let (mut streamed, mut singles, mut ids) = (Vec::new(), Vec::new(), HashSet::new());
         let reference = |write: Write| &self.list.entries[write.entry].reference;
         let mut settle = |write: Write, written: Written| match written {
-            Ok((change, Stored { id, is_held_back, has_open_hits })) => {
+            Ok((change, Stored { id, is_held_back, has_open_hits, damage })) => {
+                for fault in damage {
+                    report.warn(&fault.code, format_args!("{}: {}", reference(write), present::fault(&fault)));
+                }
                 report.with_open_hits += usize::from(has_open_hits);
                 report.held_back.extend(is_held_back.then(|| reference(write).clone()));
                 report.add(change, reference(write));

@@ -317,7 +317,9 @@ impl Builder<'_> {
         else {
             let errors: Vec<_> = record.faults.iter().filter(|fault| !fault.warning).map(present::fault).collect();
             let cause = if errors.is_empty() { "it has no source reference".to_owned() } else { errors.join("; ") };
-            let alert = record.alert.take().or_else(|| record.salvage(options));
+            let mut alert = record.alert.take().or_else(|| record.salvage(options));
+            // The part that could not be read may have any subject or object.
+            alert.iter_mut().flat_map(|it| &mut it.core).for_each(|core| core.subject_kind = 0);
             if alert.is_none() {
                 self.list.partial.get_or_insert_with(|| format!("{} may hold more than one entry", record.place));
             }

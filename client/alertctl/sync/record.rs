@@ -13,7 +13,7 @@ const ENTRY_BYTES_MAX: usize = 2048;
 #[derive(Default)]
 pub struct Missing {
     pub count: u64,
-    /// Only the fields that decide who may see them, without repeats.
+    /// Only the fields that decide which reads they concern, without repeats.
     entries: Vec<pb::Alert>,
 }
 
@@ -21,15 +21,21 @@ impl Missing {
     /// `None` for an entry that cannot be read.
     pub fn add(&mut self, alert: Option<pb::Alert>) {
         self.count += 1;
-        let pb::Alert { core, objects, .. } = alert.unwrap_or_default();
-        let pb::Core { owner, category, handling, distribution, jurisdictions, purposes, .. } =
+        let pb::Alert { core, identities, objects, .. } = alert.unwrap_or_default();
+        let pb::Core { owner, category, handling, distribution, jurisdictions, purposes, subject_kind, .. } =
             core.unwrap_or_default();
         let owner = owner.map(|it| pb::Owner { party: it.party, ..Default::default() });
         let objects = objects.unwrap_or_default().objects.into_iter();
         let mut objects = Vec::from_iter(objects.map(|it| pb::Object { class: it.class, ..Default::default() }));
         objects.dedup();
+        // A kind of subject narrows the gap. With names, an entry about an object may be meant for a person. And a node
+        // of 0.4.0 drops a misspelt class beside others without a trace.
+        let is_object = subject_kind == pb::SubjectKind::Object as i32;
+        let has_names = identities.is_some_and(|it| it != pb::IdentitySection::default());
+        let is_plain = if is_object { !has_names && objects.len() == 1 } else { objects.is_empty() };
+        let subject_kind = if is_plain { subject_kind } else { 0 };
         let coarse = pb::Core { category, handling, ..Default::default() };
-        let exact = pb::Core { owner, distribution, jurisdictions, purposes, ..coarse.clone() };
+        let exact = pb::Core { owner, distribution, jurisdictions, purposes, subject_kind, ..coarse.clone() };
         // With fewer fields, more callers learn of the gap.
         for (core, objects, room) in [
             (Some(exact), Some(pb::ObjectSection { objects }), LIST_ITEMS_MAX / 2),

@@ -2,6 +2,7 @@
 
 use std::iter;
 
+use alert_base::fault::{DOUBLE_ENCODED, HELD_BACK, LOST_CHARACTERS, OPEN_HITS, SPREADSHEET_NUMBER, UNUSUAL};
 use alert_client::{AlertClient, Error, codes, pb};
 use futures::{
     StreamExt, TryStreamExt,
@@ -25,12 +26,19 @@ pub struct Stored {
     pub is_held_back: bool,
     /// The reporters of its hits get a notice.
     pub has_open_hits: bool,
+    /// The node's warnings of text that a search may not find.
+    pub damage: Vec<pb::Fault>,
 }
 
 impl Stored {
     pub fn new(id: String, warnings: &[pb::Fault]) -> Self {
         let has = |code| warnings.iter().any(|it| it.code == code);
-        Self { id, is_held_back: has(alert_base::fault::HELD_BACK), has_open_hits: has(alert_base::fault::OPEN_HITS) }
+        let is_damage = |it: &&pb::Fault| {
+            [DOUBLE_ENCODED, LOST_CHARACTERS, SPREADSHEET_NUMBER].contains(&&*it.code)
+                || it.code == UNUSUAL && it.field_path.ends_with("number")
+        };
+        let damage = warnings.iter().filter(is_damage).cloned().collect();
+        Self { id, is_held_back: has(HELD_BACK), has_open_hits: has(OPEN_HITS), damage }
     }
 }
 

@@ -68,14 +68,3 @@ pub(crate) fn guess(mut text: impl Read) -> io::Result<Option<&'static encoding_
         block = block.utf8_chunks().last().map(|chunk| chunk.invalid().to_vec()).unwrap_or_default();
     }
 }
-
-/// True for text that was once read in the wrong encoding: "MÃ¼ller" from UTF-8, or "Ãëåá" from another script.
-pub(crate) fn is_garbled(text: &str) -> bool {
-    let is_utf8_in = |encoding: &'static encoding_rs::Encoding| {
-        let (bytes, _, has_unmappable) = encoding.encode(text);
-        !has_unmappable && str::from_utf8(&bytes).is_ok()
-    };
-    let is_accents = |word: &str| word.chars().count() > 2 && word.chars().all(|it| ('\u{a1}'..='ÿ').contains(&it));
-    text.split(' ').any(is_accents)
-        || !text.is_ascii() && [encoding_rs::WINDOWS_1252, encoding_rs::WINDOWS_1251].into_iter().any(is_utf8_in)
-}

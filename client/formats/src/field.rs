@@ -1,14 +1,7 @@
 //! Reads the kinds of field that watch lists and passenger lists share: texts, countries, genders and dates.
 
-use alert_base::{
-    party,
-    text::is_forbidden,
-    time::{CivilDate, days_in_month},
-};
+use alert_base::{mangled, party, text::is_forbidden};
 use alert_proto::v1 as pb;
-
-/// The earliest year of birth that the store accepts.
-const BIRTH_YEAR_MIN: u32 = 1850;
 
 /// Direction marks and zero-width characters. The joiners stay, because Persian and Indic scripts need them.
 fn is_invisible(character: char) -> bool {
@@ -19,6 +12,13 @@ fn is_invisible(character: char) -> bool {
 pub fn line(text: &str) -> String {
     let is_kept = |next: &char| next.is_whitespace() || !(is_invisible(*next) || is_forbidden(*next, false));
     text.chars().filter(is_kept).collect::<String>().split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// [`line`] for a name. The node repairs double encoding, and also searches the name as written. It cannot if the
+/// damage has control characters or no-break spaces, which no line has. Only such a name is repaired here.
+pub(crate) fn name(text: &str) -> String {
+    let (written, meant) = (line(text), mangled::repaired(text).map(|it| line(&it)));
+    meant.filter(|meant| mangled::repaired(&written).as_ref() != Some(meant)).unwrap_or(written)
 }
 
 /// [`line`] for each line of a free text.
@@ -95,12 +95,4 @@ pub(crate) fn date(text: &str) -> Option<pb::PartialDate> {
 pub(crate) fn time(text: &str) -> Option<prost_types::Timestamp> {
     let day = date(text)?.start_of_day()?;
     Some(text.trim().parse().unwrap_or(day))
-}
-
-/// True if the date exists, and somebody can have been born on it.
-pub(crate) fn is_birth_date(date: &pb::PartialDate, today: CivilDate) -> bool {
-    let days = date.month.map_or(Some(31), |month| days_in_month(date.year, month));
-    let is_past = |year| (year, date.month.unwrap_or(0), date.day.unwrap_or(0)) <= (today.year, today.month, today.day);
-    date.year.is_none_or(|year| year >= BIRTH_YEAR_MIN && is_past(year))
-        && days.is_some_and(|days| date.day.is_none_or(|day| (1..=days).contains(&day)))
 }

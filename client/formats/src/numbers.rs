@@ -1,6 +1,6 @@
 //! Finds document numbers in free text, such as "passport no. X123456 (expired 14 Jan. 2015)".
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 pub(crate) use alert_base::readings::compact;
 use alert_base::{limits::SHORT_TEXT_BYTES_MAX, readings, spreadsheet::is_rounded};
@@ -22,7 +22,17 @@ const REMARK_WORDS_MAX: usize = 8;
 /// Every plausible reading of the numbers in a field for numbers. Each number comes first as it is written.
 pub(crate) fn find(text: &str) -> Vec<String> {
     let mut seen = HashSet::new();
-    let all = written(text).into_iter().flat_map(|number| [vec![number.clone()], parts(&number)].concat());
+    // A label may stand between a series and its number: "75 No. 9104826".
+    let mut with_series = HashMap::new();
+    for reading in readings::numbers(text).into_iter().filter(|it| !it.is_cut) {
+        let key = compact(&reading.text);
+        let rests = key.char_indices().skip(1).take(CHARACTERS_MIN).map(|(at, _)| key[at..].to_owned());
+        with_series.extend(rests.map(|rest| (rest, reading.text.clone())));
+    }
+    let all = written(text).into_iter().flat_map(|number| {
+        let (parts, longer) = (parts(&number), with_series.get(&compact(&number)).cloned());
+        [number].into_iter().chain(parts).chain(longer)
+    });
     all.filter(|number| seen.insert(compact(number))).collect()
 }
 
@@ -159,6 +169,8 @@ mod tests {
             ("FRA ZX4410927", &["FRA ZX4410927", "ZX4410927"]),
             ("AB1234567 (old: ZX4410927)", &["AB1234567", "ZX4410927"]),
             ("old passport (X99887)", &["X99887"]),
+            ("9912 No. 305577", &["9912", "305577", "9912 305577"]),
+            ("series 75, No. 9104826", &["9104826", "75 9104826"]),
             ("19810309", &["19810309"]),
             ("not available", &[]),
             ("5.33191E+08", &[]),

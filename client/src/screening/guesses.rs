@@ -27,6 +27,8 @@ pub(super) struct Guesses {
     all: BTreeMap<Guess, BTreeSet<Option<usize>>>,
     /// The travellers that are not fully searched if a live source misses their guesses.
     doubts: Vec<(usize, String)>,
+    /// The travellers that are not fully searched without their guesses.
+    identified: BTreeSet<usize>,
     outside_table: Option<String>,
 }
 
@@ -58,7 +60,9 @@ impl Guesses {
         let travellers = list.manifest.travellers.iter().enumerate();
         let doubts =
             travellers.filter_map(|(at, it)| Some((at, list.extras.get(&at)?.guessed_document(it)?))).collect();
-        Self { first, all, doubts, outside_table: list.text_outside_table().map(str::to_owned) }
+        let may_identify = |(at, it): &(usize, &_)| list.extras.get(at).is_some_and(|extras| extras.may_identify(it));
+        let identified = list.manifest.travellers.iter().enumerate().filter(may_identify).map(|(at, _)| at).collect();
+        Self { first, all, doubts, identified, outside_table: list.text_outside_table().map(str::to_owned) }
     }
 
     pub async fn search(
@@ -76,9 +80,12 @@ impl Guesses {
         if options.context.as_ref().is_some_and(|context| !context.agreement_id.is_empty()) {
             let cause = "a partner's guesses are not sent to this store";
             for at in concerned {
-                travellers[self.first + at]
-                    .reasons
-                    .push(format!("it has other text, and {cause}: name or ignore its columns"));
+                let Screened { reasons, warnings, .. } = &mut travellers[self.first + at];
+                if self.identified.contains(&at) {
+                    reasons.push(format!("it has other text, and {cause}: name or ignore its columns"));
+                } else {
+                    warnings.push(format!("{}remarks and details of the journey, because {cause}", present::NOT_ASKED));
+                }
             }
             if let Some(text) = self.outside_table {
                 let text = alert_formats::field::shortened(&text, QUOTED_BYTES_MAX);
@@ -86,7 +93,8 @@ impl Guesses {
                     .problems
                     .push(format!("'{text}' is outside the table, and {cause}: move it into the table, or delete it"));
             } else if self.all.values().any(|owners| owners.contains(&None)) {
-                let note = format!("{}the names of sheets and ships, because {cause}", present::NOT_ASKED);
+                let note =
+                    format!("{}guidance, and the names of sheets and ships, because {cause}", present::NOT_ASKED);
                 travellers.iter_mut().filter(|it| it.list == list).for_each(|it| it.warnings.push(note.clone()));
             }
             return;

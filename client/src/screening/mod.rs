@@ -139,7 +139,7 @@ impl Screened {
         oldest(&self.warnings)
     }
 
-    /// True if persons were left out, unless the store found them all to be probable chance namesakes.
+    /// True if persons were left out, unless the store found that many persons match as well as they do.
     pub fn needs_second_look(&self) -> bool {
         self.coincidences > 0 && !self.warnings.iter().any(|it| is_chance(it))
     }

@@ -135,6 +135,12 @@ impl SearchResult {
         self.findings.coincidences
     }
 
+    /// True if persons were left out, unless the store found that many persons match as well as they do.
+    pub fn needs_second_look(&self) -> bool {
+        let is_weighed = self.found.answer.warnings.iter().any(|it| it.code == Findings::CHANCE_NAMESAKES);
+        self.persons_left_out() > 0 && !is_weighed
+    }
+
     /// The candidates of all sources, the strong ones first.
     pub fn candidates(&self) -> Vec<Candidate<'_>> {
         let all = present::strong_first(&self.found.answer.sources);

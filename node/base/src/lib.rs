@@ -14,10 +14,14 @@
 
 pub mod attachment;
 pub mod audit;
+#[doc(hidden)]
+pub mod doubts;
 pub mod fault;
 pub mod fields;
 pub mod lapse;
 pub mod limits;
+#[doc(hidden)]
+pub mod mangled;
 pub mod mutants;
 pub mod party;
 pub mod readings;

@@ -41,6 +41,8 @@ async fn alerts_and_hits_cross_in_both_directions_and_outlast_the_leaders() {
         let screened = london.run("partner-nl", &["screen", &london.file("list", list)]);
         assert_eq!(screened.shows(&["0 with candidates", "guesses are not sent"]).code, 5);
     }
+    let list = london.file("list", "Name,Port of embarkation,Remarks\nMaud Orlend,Calais,needs a wheelchair\n");
+    assert_eq!(london.run("partner-nl", &["screen", &list]).shows(&["NO HIT", "guesses are not sent"]).code, 0);
 
     // Node 1 serves the other state's feed, and leads unless there was an election.
     for cluster in [&gb, &nl] {

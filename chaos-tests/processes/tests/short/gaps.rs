@@ -58,6 +58,13 @@ async fn a_new_store_and_a_list_with_rejected_entries_clear_nobody() {
             .run("bureau", &["sync", "--source", "LIST", "--set", "Owner country=GB", &desk.file("entries.csv", rows)]);
         assert_eq!(ran.code, gap.map_or(0, |_| 5), "{ran:?}");
         assert_reads(&desk, gap);
+        // The rejected entries are persons of another source.
+        for unconcerned in
+            ["export --source UK", "list --source UK", "list --class vehicle", "search vehicle --plate QX11AAB"]
+        {
+            let ran = desk.run("bureau", &Vec::from_iter(unconcerned.split(' ')));
+            assert_eq!(ran.code, 0, "{ran:?}");
+        }
     }
     let record = || desk.run("bureau", &["sources", "--output", "json"]).json()["sources"][1]["syncedAt"].clone();
     let synced_at = record();

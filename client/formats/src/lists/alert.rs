@@ -93,7 +93,8 @@ impl Destination {
         let is_notice = matches!(entry.listing, Listing::RedNotice | Listing::YellowNotice | Listing::UnNotice);
         let (party, authority) = if is_notice { ("XPO", "ipsg") } else { ("GB", &*self.authority) };
         let mut parts = Parts { entry, flags: entry.flaws.iter().map(|flaw| flaw.flag).collect() };
-        let is_past = |date: &pb::PartialDate| field::is_birth_date(date, self.today) && date.year >= Some(1970);
+        let is_past =
+            |date: &pb::PartialDate| alert_base::doubts::is_birth_date(date, self.today) && date.year >= Some(1970);
         let mut core = pb::Core {
             owner: Some(pb::Owner {
                 party: Some(pb::Party::new(party)),

@@ -1,7 +1,7 @@
 //! An entry of a published list, in the same form for every publisher. A bad value costs that value and earns a
 //! [`Flaw`]; it never costs the entry.
 
-use alert_base::{limits::SHORT_TEXT_BYTES_MAX, time::CivilDate};
+use alert_base::{doubts::is_birth_date, limits::SHORT_TEXT_BYTES_MAX, time::CivilDate};
 use alert_proto::v1 as pb;
 
 use super::Item;
@@ -189,7 +189,7 @@ impl Entry {
     }
 
     pub(super) fn dated_name(&mut self, kind: NameKind, given: &str, last: &str, birth_date: Option<pb::BirthDate>) {
-        let (mut given, mut last) = (self.short(given), self.short(last));
+        let (mut given, mut last) = (self.short(&field::name(given)), self.short(&field::name(last)));
         if last.is_empty() {
             last = std::mem::take(&mut given);
         }
@@ -223,11 +223,11 @@ impl Entry {
         if field::is_placeholder(&text) || date == Some(pb::PartialDate::default()) {
             return None;
         }
-        if let Some(date) = date.filter(|date| field::is_birth_date(date, today)) {
+        if let Some(date) = date.filter(|date| is_birth_date(date, today)) {
             return Some(date.into());
         }
         self.flaw("unreadable-field", format!("{} is not a date of birth", quoted(&text)));
-        let is_year = |year: &u32| field::is_birth_date(&pb::PartialDate::in_year(*year), today);
+        let is_year = |year: &u32| is_birth_date(&pb::PartialDate::in_year(*year), today);
         let numbers = text.split(|next: char| !next.is_ascii_digit()).filter_map(|digits| digits.parse().ok());
         let years: Vec<u32> = numbers.filter(is_year).collect();
         let year = years.first().copied().filter(|_| years.len() == 1);

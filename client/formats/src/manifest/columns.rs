@@ -1,5 +1,6 @@
 //! The meaning of a passenger list's columns. It knows the column names of `import`, and a few more.
 
+use super::headers::{describes, foreign, hinted, names_another_person};
 use crate::{
     alerts::{Column, is_same, unnamed},
     error::quoted,
@@ -73,18 +74,31 @@ impl Columns {
     }
 }
 
-/// Forms add a hint on a second line or in brackets.
+const HINTED_BYTES_MAX: usize = 120;
+
 pub(super) fn meaning(header: &str) -> Option<Meaning> {
+    if header.len() > HINTED_BYTES_MAX || header.contains([',', ';', '\t', '|']) {
+        return english(header);
+    }
+    // Another person's date of birth would hide the traveller's alert.
+    let is_date = |it: &Meaning| matches!(it, Meaning::Born | Meaning::BornMonthFirst | Meaning::BornAndPlace);
+    let own = || english(header).filter(|it| !is_date(it) || !names_another_person(header));
+    hinted(header).or_else(|| foreign(header)).or_else(own).or_else(|| describes(header))
+}
+
+pub(super) fn is_name(meaning: Meaning) -> bool {
+    matches!(meaning, Meaning::FullName | Meaning::Surname | Meaning::Given)
+}
+
+/// The columns that a layout file may name.
+pub(super) fn english(header: &str) -> Option<Meaning> {
     let first_line = header.split_once('\n').and_then(|(line, _)| exactly(line));
     // "Name (next of kin)" is no hint.
-    let unbracketed = || {
-        exactly(header.split_once('(')?.0)
-            .filter(|it| !matches!(it, Meaning::FullName | Meaning::Surname | Meaning::Given))
-    };
+    let unbracketed = || exactly(header.split_once('(')?.0).filter(|it| !is_name(*it));
     exactly(header).or(first_line).or_else(unbracketed)
 }
 
-fn exactly(header: &str) -> Option<Meaning> {
+pub(super) fn exactly(header: &str) -> Option<Meaning> {
     // Forms number their headers: "4. Family name".
     let header = header.trim_start_matches(|next: char| !next.is_alphabetic() && !",;\t|".contains(next));
     // The IMO's crew and passenger lists.
@@ -145,6 +159,7 @@ fn by_words(header: &str) -> Option<Meaning> {
         _ if has(&["birth", "dob"]) && has(&["mmdd"]) && !has(&["yymmdd"]) => Meaning::BornMonthFirst,
         _ if has(&["birth"]) && has(&["date"]) && has(&["place"]) => Meaning::BornAndPlace,
         _ if has(&["birth"]) && has(&["date"]) || key.starts_with("dob") => Meaning::Born,
+        _ if person.is_some_and(|rest| ["dob", "sdob", "born", "birthday"].contains(&rest)) => Meaning::Born,
         _ if has_word(&["ship", "vessel", "aircraft", "tail", "imo"]) && !has(&["type", "flag", "list"]) => {
             Meaning::Craft
         }

@@ -1,8 +1,8 @@
 //! The rows of a passenger list that its layout explains: the journey, section markers, totals and guidance.
 
-use alert_base::time::CivilDate;
+use alert_base::{doubts, time::CivilDate};
 
-use super::{List, Manifest, Role, margin, names, row::Account};
+use super::{List, Manifest, Role, margin, row::Account};
 use crate::{
     Layout, Place,
     alerts::is_same,
@@ -91,7 +91,7 @@ impl<'a> Form<'a> {
     }
 
     pub fn finish(self, manifest: &mut Manifest) {
-        if names::is_placeholder(&manifest.flight) {
+        if doubts::is_placeholder(&manifest.flight) {
             manifest.problems.push("the craft's registration is a placeholder".to_owned());
         }
         for (role, Section { total, .. }) in self.sections() {

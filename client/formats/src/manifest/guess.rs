@@ -41,7 +41,7 @@ impl List {
     pub fn guesses(&self) -> impl Iterator<Item = (Option<usize>, Guess)> {
         let of_list = self
             .texts
-            .union(&self.sheet_names)
+            .union(&self.asides)
             .flat_map(|text| in_text(text).chain(ships(text, 1)))
             .map(|guess| (None, guess));
         of_list.chain(self.extras.iter().flat_map(|(index, extras)| {

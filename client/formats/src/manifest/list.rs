@@ -27,6 +27,7 @@ pub struct Extras {
     pub vehicles: BTreeSet<String>,
     /// Remarks, addresses and other free text.
     pub(super) texts: Vec<String>,
+    pub(super) has_number_in_remark: bool,
     /// The values of unrecognised columns.
     pub(super) unrecognised: Vec<String>,
 }
@@ -36,14 +37,26 @@ impl Extras {
         self.texts.extend((!is_understood(text)).then(|| field::line(text)));
     }
 
+    /// True if a text that only a guess searches may be the traveller's own name or document.
+    pub fn may_identify(&self, traveller: &Traveller) -> bool {
+        !self.unrecognised.is_empty()
+            || only_document(traveller, &self.texts).is_some()
+            || self.has_number_in_remark && traveller.documents.is_empty() && traveller.mrz.is_empty()
+    }
+
     /// The problem of a traveller whose only document may be in an unrecognised column. It applies wherever guesses are
     /// not searched.
     pub fn guessed_document(&self, traveller: &Traveller) -> Option<String> {
-        let has_none = traveller.documents.is_empty() && traveller.mrz.is_empty();
-        let is_number = |text: &&String| numbers::among_words(text).iter().any(|it| numbers::compact(it).len() <= 10);
-        let text = self.unrecognised.iter().filter(|_| has_none).find(is_number)?;
+        let text = only_document(traveller, &self.unrecognised)?;
         Some(format!("{} may be a document number, but its column is not recognised: name or ignore it", quoted(text)))
     }
+}
+
+/// The first text that may hold a document number, if the traveller has no document.
+fn only_document<'a>(traveller: &Traveller, texts: &'a [String]) -> Option<&'a String> {
+    let has_none = traveller.documents.is_empty() && traveller.mrz.is_empty();
+    let is_number = |text: &&String| numbers::among_words(text).iter().any(|it| numbers::compact(it).len() <= 10);
+    texts.iter().filter(|_| has_none).find(is_number)
 }
 
 /// Each plausible reading of a text that names a vehicle, an aircraft or a ship.
@@ -69,10 +82,12 @@ pub struct List {
     pub extras: BTreeMap<usize, Extras>,
     /// Names and numbers of the aircraft, ship or coach, beside [`Manifest::flight`].
     pub craft: BTreeSet<String>,
+    /// For a table whose header was not recognised: the text of a layout file to fill in.
+    pub starter_layout: Option<String>,
     /// The free text outside the travellers' rows.
     pub(super) texts: BTreeSet<String>,
-
-    pub(super) sheet_names: BTreeSet<String>,
+    /// Unrecognised headers, the names of sheets, and the text of sheets that explain the form.
+    pub(super) asides: BTreeSet<String>,
 }
 
 impl From<Manifest> for List {
@@ -92,7 +107,7 @@ impl From<Manifest> for List {
 
 /// Each value that a manifest cannot hold becomes a problem.
 impl From<List> for Manifest {
-    fn from(List { mut manifest, extras, craft, texts, sheet_names }: List) -> Self {
+    fn from(List { mut manifest, extras, craft, texts, asides, starter_layout: _ }: List) -> Self {
         let problem = |what: &str| format!("its {what} can only be searched by `screen_lists`");
         for (index, extras) in extras {
             let Some(traveller) = manifest.travellers.get_mut(index) else { continue };
@@ -103,7 +118,7 @@ impl From<List> for Manifest {
             traveller.warnings.extend(extras.texts.iter().map(|text| format!("{FREE_TEXT}{text}")));
             traveller.warnings.extend(extras.unrecognised.iter().map(|text| format!("{UNRECOGNISED}{text}")));
         }
-        manifest.warnings.extend(texts.union(&sheet_names).map(|text| format!("{FREE_TEXT}{text}")));
+        manifest.warnings.extend(texts.union(&asides).map(|text| format!("{FREE_TEXT}{text}")));
         manifest.problems.extend((!craft.is_empty()).then(|| problem("aircraft or ship")));
         manifest
     }
@@ -132,8 +147,13 @@ impl List {
         self.texts.extend((!is_understood(text)).then(|| field::line(text)));
     }
 
-    pub(super) fn add_sheet_name(&mut self, text: &str) {
-        self.sheet_names.extend((!is_understood(text)).then(|| field::line(text)));
+    pub(super) fn add_aside(&mut self, text: &str) {
+        self.asides.extend((!is_understood(text)).then(|| field::line(text)));
+    }
+
+    /// An unrecognised header, which may be a value if it has a number.
+    pub(super) fn add_header(&mut self, text: &str) {
+        if numbers::among_words(text).is_empty() { self.add_aside(text) } else { self.add_text(text) }
     }
 
     pub(super) fn add_craft(&mut self, text: &str) {
@@ -170,7 +190,7 @@ impl List {
         if self
             .craft
             .iter()
-            .chain(self.texts.union(&self.sheet_names))
+            .chain(self.texts.union(&self.asides))
             .any(|text| text.contains(|it: char| !it.is_ascii() && it.is_alphabetic()))
         {
             self.manifest.problems.push(table::guessed(encoding));

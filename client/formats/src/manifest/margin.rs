@@ -1,19 +1,24 @@
 //! Accounts for the rows around the travellers: titles, details of the journey and guidance.
 
-use alert_base::time::CivilDate;
+use alert_base::{spelling, time::CivilDate};
 
 use super::{
     List,
-    columns::{Meaning, meaning},
+    columns::{Meaning, is_name, meaning},
     row::Account,
 };
 use crate::{
-    field,
+    field, numbers,
     table::{Cell, HIDDEN_ROWS, Row},
 };
 
 /// A time without a date reads as a time in the first days of a workbook's calendar.
-const TIME_YEAR_MAX: u32 = 1904;
+pub(super) const TIME_YEAR_MAX: u32 = 1904;
+
+/// A label with one of these words gives the date of a file or a ship, unless it also speaks of a birth.
+const DATE_WORDS: &str = "date datum fecha exported export printed generated created issued updated revised version \
+    report extracted exportiert erstellt gedruckt stand exporte edite imprime genere exportado generado impreso";
+const BIRTH_WORDS: [&str; 5] = ["birth", "born", "geb", "naissance", "nacimiento"];
 
 /// Each label that ends in a colon or fills a cell, with the value that follows it.
 fn labelled(row: &Row) -> impl Iterator<Item = (Meaning, &str)> {
@@ -41,8 +46,10 @@ pub(super) fn has_birth_date(row: &Row, today: CivilDate) -> bool {
     };
     // "Date of registry".
     let is_other_date = |cell: &Cell| {
-        let text = cell.text.to_lowercase();
-        text.split([' ', ':']).any(|word| word == "date") && !text.contains("birth")
+        let words = spelling::words(&cell.text);
+        let is_as_of = words.windows(2).any(|pair| pair[0] == "as" && ["of", "at"].contains(&&*pair[1]));
+        (is_as_of || words.iter().any(|word| DATE_WORDS.split(' ').any(|it| it == word)))
+            && !words.iter().any(|word| word == "dob" || BIRTH_WORDS.iter().any(|it| word.starts_with(it)))
     };
     let unlabelled = (0..row.cells.len()).filter(|at| !row.cells[at.saturating_sub(1)..=*at].iter().any(is_other_date));
     unlabelled.flat_map(|at| row.cells[at].text.split([',', ';', '\t', '|', '\n'])).any(is_personal)
@@ -56,7 +63,9 @@ pub(super) fn is_footer(row: &Row) -> bool {
     !text.contains('\n')
         && matches!(
             words[..],
-            ["page", "of"]
+            ["exported" | "generated" | "created"]
+                | ["exported" | "generated" | "created", "on" | "at"]
+                | ["page", "of"]
                 | ["printed"]
                 | ["printed", "on" | "at"]
                 | ["end", "of", _]
@@ -75,8 +84,9 @@ pub(super) fn add_texts(row: &Row, list: &mut List) {
 
 /// Reads a row that is no traveller's.
 pub(super) fn read(row: &Row, today: CivilDate, list: &mut List) -> Account {
-    let craft = labelled(row)
-        .filter(|(label, value)| matches!(label, Meaning::Craft | Meaning::Vehicle) && meaning(value).is_none());
+    let craft = labelled(row).filter(|(label, value)| {
+        matches!(label, Meaning::Craft | Meaning::Vehicle) && meaning(value).is_none_or(|it| it == Meaning::Descriptive)
+    });
     craft.for_each(|(_, value)| list.add_craft(value));
     add_texts(row, list);
     if has_birth_date(row, today) {
@@ -86,4 +96,25 @@ pub(super) fn read(row: &Row, today: CivilDate, list: &mut List) -> Account {
     } else {
         Account::Searched
     }
+}
+
+/// True for the name of a sheet that explains the form.
+pub(super) fn is_guidance(sheet: &str) -> bool {
+    let starts = ["readme", "instruction", "guidance", "howto", "lisezmoi", "anleitung", "leeme", "instrucciones"];
+    let name = spelling::fold(sheet);
+    name == "help" || starts.iter().any(|start| name.starts_with(start))
+}
+
+/// Reads a row of such a sheet. Its sentences and the explanations of columns are no travellers, whatever dates they give
+/// as examples.
+pub(super) fn read_guidance(row: &Row, today: CivilDate, list: &mut List) -> Account {
+    let explained = row.cells.first().and_then(|cell| meaning(&cell.text));
+    let values = Row { cells: row.cells.iter().filter(|cell| !is_sentence(cell)).cloned().collect(), ..row.clone() };
+    let has_number = values.cells.iter().any(|cell| !numbers::among_words(&cell.text).is_empty());
+    if explained.is_none_or(is_name) && (has_birth_date(&values, today) || has_number) {
+        return read(row, today, list);
+    }
+    let pairs = row.cells.windows(2).filter_map(|pair| super::guess::joined(&pair[0].text, &pair[1].text));
+    row.cells.iter().map(|cell| cell.text.clone()).chain(pairs).for_each(|text| list.add_aside(&text));
+    Account::Searched
 }

@@ -7,6 +7,7 @@ mod columns;
 mod edifact;
 mod form;
 mod guess;
+mod headers;
 mod list;
 mod margin;
 mod mrz;
@@ -14,6 +15,7 @@ mod names;
 mod parts;
 mod paxlst;
 mod row;
+mod starter;
 mod table;
 mod traveller;
 
@@ -154,6 +156,7 @@ impl Reader {
         let layout = self.layout.as_ref().or_else(|| Layout::recognise(&mut table)).cloned().unwrap_or_default();
         table.set_layout(layout.clone());
         if !table::read(&mut table, &self.columns, &layout, self.today, list)? {
+            list.starter_layout = starter::layout(&mut table).filter(|_| self.layout.is_none());
             return Err(signature::unsupported("no passenger list", EXPECTED));
         }
         Ok(())
@@ -171,7 +174,7 @@ impl Reader {
 }
 
 pub(crate) fn is_column(header: &str) -> bool {
-    columns::meaning(header).is_some()
+    columns::english(header).is_some()
 }
 
 fn too_many() -> Error {

@@ -1,30 +1,10 @@
-//! The readings of a traveller's name, and names that stand for nobody.
+//! The readings of a traveller's name.
 
 use std::collections::HashSet;
 
-use alert_base::readings::{self, compact};
+use alert_base::{doubts::identifies, readings};
 
 use super::Traveller;
-
-/// Real names too, unless the traveller has no other.
-const ROLES: [&str; 8] = ["PAX", "GUEST", "CHILD", "BABY", "CREW", "DRIVER", "NAME", "NONE"];
-
-/// True if a surname or given name stands in for the real one.
-pub(super) fn is_placeholder(name: &str) -> bool {
-    let key = compact(name);
-    readings::is_placeholder_name(name)
-        || name == "same"
-        || matches!(&*key, "UNKNOWN" | "NONAME")
-        || key.len() > 1 && key.bytes().all(|byte| byte == b'X')
-}
-
-/// True if a whole name has a word that can identify somebody.
-pub(super) fn identifies(name: &str) -> bool {
-    name.split([' ', '/']).map(compact).any(|word| {
-        let is_listed = readings::is_title(&word) || is_placeholder(&word) || ROLES.contains(&&*word);
-        word.len() > 1 && word.contains(char::is_alphabetic) && !is_listed
-    })
-}
 
 /// The names after a word such as "aka".
 pub(super) fn in_remark(text: &str) -> Vec<String> {

@@ -2,14 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use alert_base::{spreadsheet::is_rounded, time::CivilDate};
+use alert_base::{doubts, spreadsheet::is_rounded, time::CivilDate};
 
 use super::{
     Extras, List, Role, Traveller,
     columns::{Columns, Meaning},
     guess,
+    headers::is_hint,
     list::transport_readings,
-    margin::is_sentence,
+    margin::{TIME_YEAR_MAX, is_sentence},
     names,
     traveller::with_short_year,
 };
@@ -17,9 +18,13 @@ use crate::{
     Error,
     alerts::unnamed,
     error::quoted,
-    field, numbers,
+    field,
+    limits::NOTES_MAX,
+    numbers,
     table::{Cell, CellKind, HIDDEN_ROWS, Row},
 };
+
+const ADVICE: &str = "rename it, or pass --column or --ignore-column";
 
 /// What became of a cell, a row or a segment.
 #[must_use]
@@ -45,6 +50,8 @@ struct Draft<'a> {
     given: Vec<&'a str>,
     full: Vec<&'a str>,
     craft: Vec<&'a str>,
+    /// A cell of an unrecognised column that may hold the date of birth.
+    date: Option<&'a Cell>,
 }
 
 /// A row number, a count, a seat or a tick.
@@ -59,6 +66,16 @@ pub(super) fn is_trivial(text: &str) -> bool {
 pub(super) fn is_date(text: &str) -> bool {
     let date = field::date(text).filter(|date| date.year.is_some_and(|year| (1850..2100).contains(&year)));
     date.or_else(|| with_short_year(text)).is_some_and(|date| date.month <= Some(12) && date.day <= Some(31))
+}
+
+/// True for a full date that is too long ago to be one of the journey.
+fn may_be_birth_date(text: &str, today: CivilDate) -> bool {
+    let year = match with_short_year(text).filter(|_| is_date(text) && text.len() > 6) {
+        // Two digits are taken for a year of the journey if they can be.
+        Some(date) => date.year.filter(|year| year.abs_diff(today.year % 100) > 1).map(|year| 1900 + year),
+        None => field::date(text).filter(|date| date.day.is_some() && is_date(text)).and_then(|date| date.year),
+    };
+    year.is_some_and(|year| year > TIME_YEAR_MAX && year + 1 < today.year)
 }
 
 impl<'a> Header<'a> {
@@ -84,6 +101,14 @@ impl<'a> Header<'a> {
             .values()
             .filter(|it| matches!(it, Surname | Given | FullName | Born | Sex | Nationality | Number(_)))
             .count()
+    }
+
+    /// False for a row of a glossary, such as "Name | As in the passport".
+    pub fn is_unmistakable(&self) -> bool {
+        let meanings = || self.meanings.values();
+        self.personal() > 1
+            && meanings().any(|it| Some(it) != meanings().next())
+            && self.row.cells.iter().filter(|it| self.meanings.contains_key(&it.column)).all(|it| !is_hint(&it.text))
     }
 
     pub fn meaning(&self, column: usize) -> Option<Meaning> {
@@ -136,6 +161,11 @@ impl<'a> Header<'a> {
                 draft.traveller.problem(doubt);
             }
         }
+        // Trying such a date would hide the traveller's alert if it is another date.
+        if let (Some(cell), None, "") = (draft.date, draft.traveller.birth_date, &*draft.traveller.mrz) {
+            let column = self.label(cell);
+            draft.traveller.problem(format!("{column} is not recognised, and may hold the date of birth: {ADVICE}"));
+        }
         let is_short = self.meanings.keys().any(|column| row.width.is_some_and(|width| *column >= width));
         let is_beyond = |cell: &Cell| {
             self.row.width.is_some_and(|width| cell.column >= width) && self.meaning(cell.column).is_none()
@@ -156,7 +186,7 @@ impl<'a> Header<'a> {
 
     fn read_cell<'r>(&self, row: &Row, cell: &'r Cell, today: CivilDate, draft: &mut Draft<'r>) -> Account {
         let (text, traveller) = (cell.text.as_str(), &mut draft.traveller);
-        let Some(meaning) = self.meaning(cell.column) else { return self.unknown(row, cell, draft) };
+        let Some(meaning) = self.meaning(cell.column) else { return self.unknown(row, cell, today, draft) };
         match meaning {
             Meaning::Surname => draft.surnames.push(text),
             Meaning::Given => draft.given.push(text),
@@ -172,7 +202,7 @@ impl<'a> Header<'a> {
             },
             // Many travellers need no visa, and say so.
             Meaning::Number(Some("visa"))
-                if text.len() <= 3 && text.chars().all(char::is_alphabetic) && !names::is_placeholder(text) => {}
+                if text.len() <= 3 && text.chars().all(char::is_alphabetic) && !doubts::is_placeholder(text) => {}
             Meaning::Number(kind) => return self.document(row, cell, kind, traveller),
             Meaning::Mrz => traveller.mrz = format!("{}\n{text}", traveller.mrz).trim().to_owned(),
             Meaning::Vehicle => {
@@ -184,6 +214,7 @@ impl<'a> Header<'a> {
             Meaning::Remark => {
                 numbers::passports(text).iter().for_each(|number| traveller.document(None, number, ""));
                 draft.extras.other_names.extend(names::in_remark(text));
+                draft.extras.has_number_in_remark |= !numbers::among_words(text).is_empty();
                 draft.extras.add_text(text);
             }
             Meaning::Descriptive => draft.extras.add_text(text),
@@ -237,7 +268,8 @@ impl<'a> Header<'a> {
         Account::Doubt(format!("{} holds {}, which may be a document number", self.label(cell), quoted(text)))
     }
 
-    fn unknown(&self, row: &Row, cell: &Cell, draft: &mut Draft) -> Account {
+    fn unknown<'r>(&self, row: &Row, cell: &'r Cell, today: CivilDate, draft: &mut Draft<'r>) -> Account {
+        draft.date = draft.date.or(may_be_birth_date(&cell.text, today).then_some(cell));
         let (text, extras) = (cell.text.as_str(), &mut draft.extras);
         let is_row_number = self.row.cells.first().is_some_and(|first| cell.column <= first.column)
             && text.parse::<u64>().is_ok_and(|number| number <= row.place.line);
@@ -249,7 +281,7 @@ impl<'a> Header<'a> {
                 && other.text.len() > 4
                 && other.text.bytes().all(|it| it.is_ascii_digit());
             if is_series && matches!(self.meaning(other.column), None | Some(Meaning::Number(_))) {
-                extras.add_text(&format!("{text}{}", other.text));
+                extras.unrecognised.push(field::line(&format!("{text}{}", other.text)));
             }
         }
         let later = row
@@ -265,23 +297,35 @@ impl<'a> Header<'a> {
         }
         extras.unrecognised.push(field::line(text));
         // Guesses tolerate few errors, so the traveller's own name must not depend on one.
-        let has_whole_name = self.row.cells.iter().any(|it| {
-            matches!(
-                self.meaning(it.column),
-                Some(Meaning::Given | Meaning::GivenOrOther | Meaning::FullName | Meaning::Mrz)
-            )
+        let has_whole_name = self.row.cells.iter().any(|it| match self.meaning(it.column) {
+            Some(Meaning::Given | Meaning::GivenOrOther | Meaning::Mrz) => true,
+            // In many languages, "Name" is the surname.
+            Some(Meaning::FullName) => {
+                let name = row.text(it.column);
+                name.contains([' ', '/', ',']) || name.starts_with(|first| first >= '\u{3040}') || self.has_surname()
+            }
+            _ => false,
         });
         if !has_whole_name && !text.contains(char::is_numeric) {
-            let advice = "rename it, or pass --column or --ignore-column";
-            return Account::Doubt(format!(
-                "{} is not recognised, and may hold the given names: {advice}",
-                self.label(cell)
-            ));
+            let column = self.label(cell);
+            return Account::Doubt(format!("{column} is not recognised, and may hold the given names: {ADVICE}"));
         }
         if is_rounded(text) && self.meanings.values().all(|it| !matches!(it, Meaning::Number(_))) {
             return Account::Doubt(format!("a spreadsheet has rounded the number in {}", self.label(cell)));
         }
         Account::Searched
+    }
+
+    fn has_surname(&self) -> bool {
+        self.meanings.values().any(|it| *it == Meaning::Surname)
+    }
+
+    /// The warning that names the headers without a meaning.
+    pub fn unrecognised(&self) -> Option<String> {
+        let unknown = self.row.cells.iter().filter(|it| self.meaning(it.column).is_none() && !is_trivial(&it.text));
+        let names = Vec::from_iter(unknown.take(NOTES_MAX).map(|it| quoted(&it.text)));
+        (!names.is_empty())
+            .then(|| format!("columns that are not recognised, and only guessed at: {}", names.join(", ")))
     }
 
     fn label(&self, cell: &Cell) -> String {
@@ -319,15 +363,19 @@ impl<'a> Header<'a> {
 }
 
 fn other_names(traveller: &mut Traveller, text: &str) -> Vec<String> {
-    if field::is_placeholder(text) || traveller.searchable(text).is_empty() {
+    if field::is_placeholder(text) || traveller.searchable_name(text).is_empty() {
         return Vec::new();
     }
-    text.split([';', '|', '/', '\n']).map(field::line).filter(|value| value.contains(char::is_alphanumeric)).collect()
+    text.split([';', '|', '/', '\n']).map(field::name).filter(|value| value.contains(char::is_alphanumeric)).collect()
 }
 
 impl Draft<'_> {
     /// Beside a surname, "Name" is the given name. Beside both, it repeats them or is another name.
     fn name(&mut self) {
+        // Two columns of whole names may hold one name in two parts, or two names.
+        self.full.dedup();
+        let whole = self.full.iter().filter(|name| self.full.len() > 1 && name.contains(' '));
+        self.extras.other_names.extend(whole.map(|name| field::name(name)));
         let (surname, full) = (self.surnames.join(" "), self.full.join(" "));
         let known: Vec<_> = self
             .surnames
@@ -347,7 +395,7 @@ impl Draft<'_> {
             self.traveller.named(&surname, new);
         } else {
             self.traveller.named(&surname, self.given.clone());
-            self.extras.other_names.extend((!new.is_empty()).then(|| self.traveller.searchable(&full)));
+            self.extras.other_names.extend((!new.is_empty()).then(|| self.traveller.searchable_name(&full)));
         }
     }
 }

@@ -10,6 +10,7 @@ use super::{
 };
 use crate::{
     Error, Layout,
+    limits::NOTES_MAX,
     table::{HIDDEN_ROWS, Row, Table},
 };
 
@@ -27,7 +28,7 @@ pub(super) fn read(
         .sheets()
         .iter()
         .filter(|sheet| !layout.skips_sheet(&sheet.name) && !layout.0.guidance_sheets.contains(&sheet.name))
-        .for_each(|sheet| list.add_sheet_name(&sheet.name));
+        .for_each(|sheet| list.add_aside(&sheet.name));
     if let Some(notes) = table.notes() {
         notes.all.iter().flat_map(|note| note.lines()).for_each(|line| list.add_text(line));
         // Forms have logos, so a picture is no doubt.
@@ -50,12 +51,14 @@ pub(super) fn read(
                 return Ok(());
             }
             // A traveller's surname may be "Name" or "Last", so a later header needs several known columns.
+            let is_guidance = row.place.sheet.as_deref().is_some_and(margin::is_guidance);
             let is_header = |new: &Header| match current {
                 Some(old) => {
                     new.personal() > 1 && (new.known() > 2 || row.cells.len() == new.known())
                         || new.row.cells == old.row.cells
                 }
                 // A glossary names one column in each row.
+                None if is_guidance => new.is_unmistakable(),
                 None => header.is_none() || new.personal() > 1 || row.cells.len() == new.known(),
             };
             let count = list.manifest.travellers.len();
@@ -65,7 +68,10 @@ pub(super) fn read(
                     row.cells
                         .iter()
                         .filter(|it| new.meaning(it.column).is_none())
-                        .for_each(|it| list.add_text(&it.text));
+                        .for_each(|it| list.add_header(&it.text));
+                    let warnings = &mut list.manifest.warnings;
+                    warnings
+                        .extend(new.unrecognised().filter(|it| warnings.len() < NOTES_MAX && !warnings.contains(it)));
                     (header, before_section) = (Some(new), count);
                     if hides_rows { Account::Doubt(HIDDEN_ROWS.to_owned()) } else { Account::Harmless }
                 }
@@ -82,6 +88,7 @@ pub(super) fn read(
                 (None, Some(current), None) if !margin::is_footer(&row) && !current.is_note(&row) => {
                     current.read(&row, form.role, today, list)?
                 }
+                (None, None, _) if is_guidance => margin::read_guidance(&row, today, list),
                 (None, ..) => {
                     // A form may give a surname in one row, and the forename in the next.
                     if let [_, value] = &row.cells[..]
@@ -100,7 +107,7 @@ pub(super) fn read(
     if header.is_none() {
         list.manifest.problems.clear();
         list.texts.clear();
-        list.sheet_names.clear();
+        list.asides.clear();
     }
     form.finish(&mut list.manifest);
     Ok(header.is_some())

@@ -1,15 +1,34 @@
 //! One traveller, and the rules for reading a traveller's fields in every format.
 
-use alert_base::{spreadsheet::is_rounded, time::CivilDate};
+use alert_base::{
+    doubts, mangled,
+    readings::{self, is_placeholder_date},
+    spelling,
+    spreadsheet::is_rounded,
+    time::CivilDate,
+};
 use alert_proto::v1 as pb;
 
-use super::{Document, names};
-use crate::{encoding::is_garbled, error::quoted, field, limits::TRAVELLER_VALUES_MAX, numbers};
+use super::Document;
+use crate::{error::quoted, field, limits::TRAVELLER_VALUES_MAX, numbers};
 
 /// A two-digit year has a second reading if that implies no higher age than this.
 const AGE_YEARS_MAX: u32 = 110;
-/// A longer passport number has been run together with another value.
-const PASSPORT_CHARACTERS_MAX: usize = 11;
+/// Each month in English, and then in French, German and Spanish.
+const MONTHS: [&str; 12] = [
+    "Jan janvier janv januar janner enero ene",
+    "Feb fevrier fevr fev februar febrero",
+    "Mar mars marz maerz mrz marzo",
+    "Apr avril avr abril abr",
+    "May mai mayo",
+    "Jun juin juni junio",
+    "Jul juillet juil juli julio",
+    "Aug aout agosto ago",
+    "Sep septembre septiembre setiembre",
+    "Oct octobre oktober okt octubre",
+    "Nov novembre noviembre",
+    "Dec decembre dezember dez diciembre dic",
+];
 
 /// Why the traveller is on board.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -92,21 +111,27 @@ impl Traveller {
 
     /// The text of a name or a number; empty if it is a placeholder or a spreadsheet's error.
     pub(super) fn searchable(&mut self, text: &str) -> String {
-        let is_error = text.starts_with('#') && (text.ends_with(['!', '?', '#']) || text == "#N/A");
-        // A program writes "?" for each character that its encoding lacks.
-        if is_error || text.contains([char::REPLACEMENT_CHARACTER, '?']) || is_garbled(text) {
+        let is_error = doubts::is_cell_error(text);
+        if doubts::is_damaged(text) {
             self.problem(format!("{} is damaged", quoted(text)));
         }
         Some(field::line(text)).filter(|text| !is_error && text.contains(char::is_alphanumeric)).unwrap_or_default()
     }
 
+    /// [`Self::searchable`] for a name, which is not damaged if it is merely double-encoded.
+    pub(super) fn searchable_name(&mut self, text: &str) -> String {
+        let Some(meant) = mangled::repaired(text) else { return self.searchable(text) };
+        self.searchable(&meant);
+        field::name(text)
+    }
+
     fn name_part(&mut self, text: &str) -> String {
         // The store repairs the digits that a scanner misread in an MRZ.
-        if self.mrz.is_empty() && (names::is_placeholder(text) || text.contains(char::is_numeric)) {
+        if self.mrz.is_empty() && !doubts::is_name(mangled::repaired(text).as_deref().unwrap_or(text)) {
             self.problem(format!("{} is not a name", quoted(text)));
             self.documents_among(text);
         }
-        self.searchable(text)
+        self.searchable_name(text)
     }
 
     /// "FNU" and "LNU" mean that there is no first or last name.
@@ -119,7 +144,7 @@ impl Traveller {
 
     /// Reads a date with the day first, an ISO date, or YYMMDD.
     pub(super) fn born(&mut self, text: &str, today: CivilDate) {
-        let text = field::line(text);
+        let text = with_english_month(&field::line(text));
         if field::is_placeholder(&text) || text.bytes().all(|byte| byte == b'0') {
             return;
         }
@@ -131,9 +156,11 @@ impl Traveller {
             Some(date) => vec![in_century(date, century), in_century(date, century.saturating_sub(100))],
             None => Vec::from_iter(field::date(&text)),
         };
-        let mut readings = readings.into_iter().filter(|date| field::is_birth_date(date, today));
+        let is_placeholder = readings.iter().any(|it| is_placeholder_date(it.year, it.month, it.day));
+        let mut readings = readings.into_iter().filter(|date| doubts::is_birth_date(date, today));
         match (readings.next(), self.birth_date) {
-            (None, _) => self.problem(format!("{} is not a date of birth with the day first", quoted(&text))),
+            (None, _) if is_placeholder => self.warn(format!("searched without the date {}", quoted(&text))),
+            (None, _) => self.problem(format!("{} is not a possible date of birth with the day first", quoted(&text))),
             (Some(date), Some(earlier)) if date != earlier => self.problem("it has two dates of birth".to_owned()),
             (date, _) => {
                 self.birth_date = date;
@@ -166,17 +193,12 @@ impl Traveller {
             self.problem(format!("a spreadsheet has rounded the document number {}", quoted(&number)));
         } else if !field::is_placeholder(&number) && !number.eq_ignore_ascii_case("not required") {
             let country = self.country(country);
-            let is_joined = |word: &str| {
-                let has_label = word.chars().take_while(|next| next.is_alphabetic()).count() > 3 && word.len() > 9;
-                let is_long = word.chars().count() > PASSPORT_CHARACTERS_MAX;
-                word.contains(char::is_numeric)
-                    && (kind == Some("passport") && is_long || matches!(kind, None | Some("passport")) && has_label)
-            };
-            let is_number = number.contains(|next: char| next.is_numeric() && next != '0')
-                && !number.contains('*')
-                && !number.to_uppercase().contains("XXXX");
-            if !is_number || number.split(|next: char| !next.is_alphanumeric()).any(is_joined) {
+            if !doubts::is_document_number(&number, kind) {
                 self.problem(format!("{} is not a document number", quoted(&number)));
+                // It would match an alert that has the same placeholder.
+                if readings::is_placeholder_number(&number) {
+                    return;
+                }
             }
             let readings = [numbers::find(&number), numbers::find(&number.to_uppercase())].concat();
             [number]
@@ -207,10 +229,22 @@ impl Traveller {
     }
 
     pub(super) fn checked(mut self) -> Self {
-        if self.mrz.is_empty() && !names::identifies(&self.name()) {
+        let name = self.name();
+        if self.mrz.is_empty() && !doubts::identifies(&mangled::repaired(&name).unwrap_or(name)) {
             self.problem("it has no readable name".to_owned());
         }
         self
+    }
+}
+
+/// "14 de marzo de 1958" as "14 Mar 1958". Any other text stays as it is.
+fn with_english_month(text: &str) -> String {
+    let words = Vec::from_iter(spelling::words(&text.replace('.', " ")).into_iter().filter(|word| word != "de"));
+    let [day, month, year] = &words[..] else { return text.to_owned() };
+    let names = MONTHS.iter().map(|names| names.split(' ')).find(|names| names.clone().any(|name| name == month));
+    match names.and_then(|mut names| names.next()).filter(|_| field::date(text).is_none()) {
+        Some(month) => format!("{} {month} {year}", day.trim_end_matches("er")),
+        None => text.to_owned(),
     }
 }
 

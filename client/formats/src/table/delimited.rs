@@ -65,13 +65,16 @@ fn declared_separator(head: &[u8]) -> Option<u8> {
 }
 
 /// The dialect with the most known column names in one row; on a tie, the first. Headers have spaces within them, so
-/// any other separator that reveals two names beats the space.
+/// any other separator that reveals two names beats the space. Without known names, it is the first that
+/// divides most rows.
 fn dialect(head: &[u8], separators: &[u8], is_column: &dyn Fn(&str) -> bool) -> Dialect {
     let score = |dialect: &Dialect| {
         let is_known = |cell: &&Cell| !cell.text.starts_with(['\'', '"']) && is_column(&cell.text);
-        let rows = Rows::new(head, *dialect).map_while(Result::ok);
-        let known = rows.map(|row| row.cells.iter().filter(is_known).count()).max();
-        (dialect.separator != b' ' && known > Some(1), known)
+        let rows = Vec::from_iter(Rows::new(head, *dialect).map_while(Result::ok));
+        let known = rows.iter().map(|row| row.cells.iter().filter(is_known).count()).max();
+        let divides_most = 2 * rows.iter().filter(|row| row.cells.len() > 1).count() > rows.len();
+        let is_mark = dialect.separator != b' ';
+        (is_mark && known > Some(1), known, is_mark && known == Some(0) && divides_most)
     };
     let all = QUOTES.iter().flat_map(|&quote| separators.iter().map(move |&separator| Dialect { separator, quote }));
     all.rev().max_by_key(score).expect("there is at least one separator and one quote")

@@ -4,6 +4,7 @@ mod alerts;
 mod damage;
 mod detection;
 mod files;
+mod headers;
 mod json;
 mod layouts;
 mod lists;

@@ -132,7 +132,7 @@ fn a_value_is_searched_under_any_label_and_among_any_words() {
     assert_searches("Name,Seria,Passport\nMaud Orlend,75,9104826", "759104826");
     assert_searches("Name,Zwq\nMaud Orlend,edda.harnwick83@example.org", "EDDAHARNWICK");
     assert_searches("Name,Zwq\nMaud Orlend,A1 XQ", "A1XQ");
-    assert!(is_doubted(&read("Surname,Vorname\nOrlend,Maud")));
+    assert!(is_doubted(&read("Surname,Etunimi\nOrlend,Maud")));
 }
 
 #[test]
@@ -152,13 +152,14 @@ fn placeholders_and_damaged_values_are_doubts() {
         "Orlend,Maud,XXXXX0927",
         ",Maud,",
         "??czy??k,Jan,",
-        "MÃ¼ller,Jan,",
+        "MÃ¼llÃ,Jan,",
         "Orlend,Maud,0",
         "Orlend,Maud,to follow",
         "Orlend,Maud,FRAZX4410927",
     ] {
         assert!(is_doubted(&read(format!("Surname,Forenames,Passport\n{row}\n"))), "{row}");
     }
+    assert_searches("Surname,Forenames\nMÃ¼ller,Jan", "JANMÜLLER");
     assert!(!is_doubted(&read(ZONES)) && is_doubted(&read(format!("{ZONES} QB2000005"))));
     assert!(is_doubted(&read(PAXLST.replace("BGM+745", "FTX+AAI+++PASSPORT QB2000005"))));
     let mut parts = workbook_parts(&[("One", sheet(&["Name|Alias", "Maud Orlend|<c><f>Z1</f><v>0</v></c>"]))]);

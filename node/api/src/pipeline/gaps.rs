@@ -1,8 +1,10 @@
 //! The gaps of a read: why it may lack alerts. Every [`Reading`] has them, and the pipeline adds them to the response.
 
+use std::collections::BTreeSet;
+
 use alert_core::{
     alert::{
-        Label, ReceivedState, Role, Sight, SourceRecord,
+        Label, ReceivedState, Role, RuleSet, Sight, SourceRecord,
         time::{from_ms, iso_text},
     },
     pb::{
@@ -13,7 +15,11 @@ use alert_core::{
 };
 use alert_proto::Gap;
 
-use super::{read::Reading, unary::Api};
+use super::{
+    extent::{Extent, Interest, Outline, Sources},
+    read::Reading,
+    unary::Api,
+};
 use crate::{
     errors::{ApiError, ApiResult, ErrorCode},
     request::operations::GapScope,
@@ -26,11 +32,21 @@ pub(crate) struct StateGap {
     status: pb::SourceStatus,
     /// The time until which the source is complete.
     pub as_of_ms: Option<u64>,
+    extent: Extent,
 }
 
 impl StateGap {
     fn new(code: &str, source: &str, reason: &str, status: pb::SourceStatus, as_of_ms: Option<u64>) -> Self {
-        Self { gap: Gap::new(code, source, reason), status, as_of_ms }
+        Self { gap: Gap::new(code, source, reason), status, as_of_ms, extent: Extent::default() }
+    }
+
+    fn within(self, extent: Extent) -> Self {
+        Self { extent, ..self }
+    }
+
+    /// False if the gap can hide nothing from a read with this interest. `None` asks for everything.
+    pub fn concerns(&self, interest: Option<&Interest>, rules: &RuleSet) -> bool {
+        interest.is_none_or(|interest| self.extent.concerns(interest, rules))
     }
 
     /// The gap as a result of a search.
@@ -50,6 +66,20 @@ impl Reading {
     fn keeps(&self, record: &SourceRecord) -> bool {
         let caller = self.viewer.caller();
         caller.role == Role::Bureau && caller.authority == record.authority
+    }
+
+    /// The rejected entries of a list that the caller could see if they were stored.
+    fn rejected_entries(&self, record: &SourceRecord) -> BTreeSet<Outline> {
+        if record.sync.rejected == 0 {
+            return BTreeSet::new();
+        }
+        // Other roles read totals over all alerts.
+        let sees_all = self.keeps(record)
+            || !matches!(self.viewer.caller().role, Role::Bureau | Role::Search | Role::SearchOpen | Role::Partner);
+        // Entries without a description may be anything.
+        let entries = record.missing.iter().map(Option::as_ref).chain(record.missing.is_empty().then_some(None));
+        let visible = entries.filter(|entry| sees_all || self.viewer.lacks(&record.system, *entry, &self.rules));
+        visible.map(Outline::of_entry).collect()
     }
 
     /// A stream names its gaps once, in its headers. So it must be opened again when they change.
@@ -93,7 +123,8 @@ impl Api {
                     None => format!("agreement {} is not in force", source.agreement),
                 };
                 let as_of_ms = Some(reading.as_of_ms);
-                gaps.push(StateGap::new(Gap::SOURCE_WITHHELD, &source.system, &reason, Unavailable, as_of_ms));
+                let gap = StateGap::new(Gap::SOURCE_WITHHELD, &source.system, &reason, Unavailable, as_of_ms);
+                gaps.push(gap.within(Extent::of_source(&source.system)));
             }
         }
         // Followed alerts are never passed on.
@@ -108,7 +139,9 @@ impl Api {
                     Unavailable
                 };
                 let as_of_ms = Some(state.progress.as_of_ms).filter(|at_ms| *at_ms > 0);
-                gaps.push(StateGap::new(code, &state.name, &reason, status, as_of_ms));
+                gaps.push(
+                    StateGap::new(code, &state.name, &reason, status, as_of_ms).within(Extent::of_source(&state.name)),
+                );
             }
         }
         Ok(gaps)
@@ -118,31 +151,43 @@ impl Api {
         let mut gaps = Vec::new();
         for record in reading.rules.sources() {
             let (source, as_of_ms) = (&record.system, record.complete_at_ms());
+            let mut outlines = reading.rejected_entries(record);
             if record.is_stale(reading.sources_at_ms()) && self.relies_on(reading, record)? {
+                // A newer list is taken to have the kinds of subject that the list has had.
+                outlines.append(&mut self.of_visible_labels(reading, |label| {
+                    record.covers(label, &reading.rules).then(|| Outline::like(label))
+                })?);
                 let reason = format!("its last complete sync was at {}", iso_text(record.synced_at_ms));
-                gaps.push(StateGap::new(Gap::LIST_STALE, source, &reason, Stale, as_of_ms));
-            } else if record.sync.rejected > 0 {
-                let role = reading.viewer.caller().role;
-                let lacks = |entry| reading.viewer.lacks(source, entry, &reading.rules);
-                // Other roles read totals over all alerts. Entries without a description may be anything.
-                if reading.keeps(record)
-                    || !matches!(role, Role::Bureau | Role::Search | Role::SearchOpen | Role::Partner)
-                    || record.missing.iter().map(Option::as_ref).any(lacks)
-                    || record.missing.is_empty() && lacks(None)
-                {
-                    // The name of a list may be covert.
-                    let source =
-                        if reading.keeps(record) || self.relies_on(reading, record)? { source } else { "a list" };
-                    let reason = if reading.keeps(record) && record.missing.is_empty() {
-                        "some of its entries could not be stored; sync the whole list with release 0.4.0 or later"
-                    } else {
-                        "some of its entries could not be stored"
-                    };
-                    gaps.push(StateGap::new(Gap::ENTRIES_REJECTED, source, reason, Unavailable, as_of_ms));
-                }
+                let gap = StateGap::new(Gap::LIST_STALE, source, &reason, Stale, as_of_ms);
+                gaps.push(gap.within(Extent { outlines, ..Extent::of_source(source) }));
+            } else if !outlines.is_empty() {
+                // The name of a list may be covert.
+                let (name, sources) = if reading.keeps(record) || self.relies_on(reading, record)? {
+                    (source.as_str(), Sources::One(source.clone()))
+                } else {
+                    let other =
+                        |label: &Label| (!label.source.eq_ignore_ascii_case(source)).then(|| label.source.clone());
+                    ("a list", Sources::AnyBut(self.of_visible_labels(reading, other)?))
+                };
+                let reason = if reading.keeps(record) && record.missing.is_empty() {
+                    "some of its entries could not be stored; sync the whole list with release 0.4.0 or later"
+                } else {
+                    "some of its entries could not be stored"
+                };
+                let gap = StateGap::new(Gap::ENTRIES_REJECTED, name, reason, Unavailable, as_of_ms);
+                gaps.push(gap.within(Extent { sources, outlines }));
             }
         }
         Ok(gaps)
+    }
+
+    fn of_visible_labels<T: Ord>(&self, reading: &Reading, of: impl Fn(&Label) -> Option<T>) -> ApiResult<BTreeSet<T>> {
+        let (labels, mut found) = (self.labels(reading), BTreeSet::new());
+        for id in 0..reading.handle.meta.next_label {
+            let label = labels.get(id)?;
+            found.extend(of(&label).filter(|_| reading.viewer.sight(&label) != Sight::Hidden));
+        }
+        Ok(found)
     }
 
     /// True if the source has, or once had, an active alert with a label that the caller may see. For any other caller

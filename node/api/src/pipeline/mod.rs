@@ -5,6 +5,7 @@ pub(super) mod caches;
 mod cluster_quota;
 mod disk_space;
 pub(super) mod erased;
+pub(crate) mod extent;
 pub(super) mod forward;
 pub(super) mod frame;
 mod gaps;

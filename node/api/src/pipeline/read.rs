@@ -129,9 +129,7 @@ impl Api {
         };
         let mut reading = if let (Some(frame), Level::Linearizable | Level::Bounded(_)) = (&call.frame, level) {
             let (handle, snapshot) = self.wait_for_state(call, frame.read(self, level, call.deadline)).await?;
-            let reading = frame.reading(call, snapshot, || self.decide(call, handle, level, None))?;
-            self.note_gaps(call, &reading);
-            reading
+            self.with_gaps_of(call, frame.reading(call, snapshot, || self.decide(call, handle, level, None))?)
         } else {
             let mut handle = self.state(call, level).await?;
             if matches!(level, Level::Session { .. }) && !self.is_young(&handle) {
@@ -232,7 +230,7 @@ impl Api {
         level: Level,
         older: Option<Older>,
     ) -> ApiResult<Reading> {
-        self.decide(call, handle, level, older).inspect(|reading| self.note_gaps(call, reading))
+        self.decide(call, handle, level, older).map(|reading| self.with_gaps_of(call, reading))
     }
 
     /// The calls of a group share the result. So `Frame::reading` must compare all that this reads of `call`.
@@ -300,7 +298,9 @@ impl Api {
         Ok(reading)
     }
 
-    fn note_gaps(&self, call: &Call, reading: &Reading) {
+    /// Keeps the gaps that concern the call, and notes them for its response.
+    fn with_gaps_of(&self, call: &Call, mut reading: Reading) -> Reading {
+        reading.gaps.retain(|gap| gap.concerns(call.interest(), &reading.rules));
         if reading.older.is_some() {
             let reason = format!("the data is as of {}", iso_text(reading.as_of_ms));
             call.note_gap(Gap::new(Gap::OLDER_DATA, &self.store().node().name, &reason));
@@ -308,6 +308,7 @@ impl Api {
             call.note_gap(Gap::no_quorum(&self.store().node().name));
         }
         reading.gaps.iter().for_each(|it| call.note_gap(it.gap.clone()));
+        reading
     }
 
     /// The one-second promise, kept to the last step: however long the work and the audit record took, an answer from a

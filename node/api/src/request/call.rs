@@ -33,7 +33,7 @@ use super::{
 use crate::{
     admission::{Account, CallerKey, Now},
     errors::{ApiError, ApiResult, ErrorCode},
-    pipeline::frame::Frame,
+    pipeline::{extent::Interest, frame::Frame},
 };
 
 /// The import or sync that a request says it is part of.
@@ -87,6 +87,7 @@ pub struct Call {
     pub carried: OnceLock<crate::pipeline::audited::Carried>,
     /// Set once a write's intent record is durable.
     pub intent: OnceCell<alert_runtime::backend::Receipt>,
+    interest: OnceLock<Option<Interest>>,
     gaps: Mutex<Vec<Gap>>,
     came: Deadline,
     caller_key: CallerKey,
@@ -150,6 +151,7 @@ impl Call {
             accepts_age: None,
             officer: Officer::default(),
             access_revision: u64::MAX,
+            interest: OnceLock::new(),
             gaps: Mutex::default(),
             came: Deadline::now(),
             caller_key: account.key_of(&peer.caller),
@@ -194,6 +196,7 @@ impl Call {
         let step = Self::new(self.operation, self.peer.clone(), self.context.clone(), deadline, message);
         Self {
             scope: self.scope.clone(),
+            interest: self.interest.clone(),
             trace: self.trace.clone(),
             run: self.run,
             accepts_age: self.accepts_age,
@@ -206,6 +209,15 @@ impl Call {
     /// The same step with another question.
     pub fn about(&self, message: &dyn PublicRequest) -> Self {
         Self { came: self.came, ..self.step(self.deadline, message) }
+    }
+
+    /// Limits the call's gaps to those that could hide such alerts. Call it before the first read.
+    pub(crate) fn asks_for(&self, interest: Option<Interest>) {
+        self.interest.get_or_init(|| interest);
+    }
+
+    pub(crate) fn interest(&self) -> Option<&Interest> {
+        self.interest.get()?.as_ref()
     }
 
     /// The gaps of every state that was read for this call.

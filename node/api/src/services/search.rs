@@ -33,6 +33,7 @@ use crate::{
     errors::{ApiError, ApiResult, ErrorCode, fault},
     live,
     pipeline::{
+        extent::Interest,
         read::Reading,
         stream::AnswerStream,
         unary::{Api, Operate},
@@ -63,6 +64,7 @@ impl Operate for pb::SearchRequest {
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         check_size(call, self)?;
+        call.asks_for(Interest::of_query(self.query.as_ref()));
         if call.accepts_age.is_some() {
             let answer = |reading| api.answer_search(call, self, reading);
             return Box::pin(api.fresh_or_older(call, self.read.as_ref(), answer)).await;
@@ -115,7 +117,7 @@ impl Operate for pb::CheckDuplicatesRequest {
                     )
                 })?;
                 let mut disclosed = Vec::new();
-                Ok((source_answers(state, found, &mut disclosed)?, disclosed))
+                Ok((source_answers(state, found, None, &mut disclosed)?, disclosed))
             })
             .await?;
 
@@ -130,7 +132,9 @@ pub(crate) fn parsed(reading: &Reading, query: Option<&pb::Query>) -> ApiResult<
     // An oversized query is left for the parser to refuse.
     let canonical = (query.encoded_len() <= limits::QUERY_BYTES_MAX).then(|| reading.canonical(query));
     let query = canonical.as_ref().unwrap_or(query);
-    let mut parsed = query::parse(query, civil_date(reading.handle.meta.time_ms).year, reading.normaliser)
+    // East of Greenwich, it may be tomorrow.
+    let today = civil_date(reading.now_ms + 14 * 3_600_000);
+    let mut parsed = query::parse_on(query, civil_date(reading.handle.meta.time_ms).year, today, reading.normaliser)
         .map_err(|faults| ApiError::faulty(ErrorCode::QueryInvalid, faults))?;
     parsed.read_codes(&reading.rules);
     parsed.warnings.extend(live::not_asked::by_query(reading, query));
@@ -206,7 +210,7 @@ impl Api {
                 second_look = batch.needs_second_look();
                 found
             })?;
-            answers = source_answers(reading, found, &mut disclosed)?;
+            answers = source_answers(reading, found, None, &mut disclosed)?;
         }
         for source in asked.iter().filter(|source| !source.eq_ignore_ascii_case(reading.rules.own_source())) {
             answers.push(pb::SourceAnswer {
@@ -224,15 +228,19 @@ impl Api {
 pub(crate) fn left_out_warning(needs_second_look: bool) -> pb::Fault {
     let (code, message) = match needs_second_look {
         true => (Findings::SECOND_LOOK, "a person who was left out is worth a second look"),
-        false => (Findings::CHANCE_NAMESAKES, "the persons left out are probably chance namesakes"),
+        false => {
+            (Findings::CHANCE_NAMESAKES, "many persons match as well as those left out, but none of them is ruled out")
+        }
     };
     pb::Fault { warning: true, ..fault("", code, message) }
 }
 
-/// This store's result, and one for each gap. The candidates are noted for the audit log.
+/// This store's result, and one for each gap. The candidates are noted for the audit log. `interest` narrows the
+/// gaps for one query of a batch.
 pub(crate) fn source_answers(
     reading: &Reading,
     found: SearchAnswer,
+    interest: Option<&Interest>,
     disclosed: &mut Vec<pb::AuditDisclosure>,
 ) -> ApiResult<Vec<pb::SourceAnswer>> {
     let agreement = reading.viewer.agreement();
@@ -264,5 +272,6 @@ pub(crate) fn source_answers(
         reason: if reading.older.is_some() { OlderData::REASON.into() } else { String::new() },
         coincidences: found.coincidences,
     };
-    Ok([own].into_iter().chain(reading.gaps.iter().map(|gap| gap.to_source())).collect())
+    let gaps = reading.gaps.iter().filter(|gap| gap.concerns(interest, &reading.rules));
+    Ok([own].into_iter().chain(gaps.map(|gap| gap.to_source())).collect())
 }

@@ -36,6 +36,7 @@ use crate::{
     live,
     live::Lane,
     pipeline::{
+        extent::Interest,
         read::Reading,
         stream::{AnswerStream, StreamCall, over, until_idle},
         unary::Api,
@@ -316,7 +317,8 @@ impl Api {
                 continue;
             }
             let found = batch.search(&query, SearchLimits { max_candidates, except: None })?;
-            let sources = source_answers(reading, found, &mut disclosed)?;
+            let interest = Interest::of_query(keyed.query.as_ref());
+            let sources = source_answers(reading, found, interest.as_ref(), &mut disclosed)?;
             query.warnings.extend(batch.needs_second_look().map(left_out_warning));
             let key = keyed.key.clone();
             let answer = pb::KeyedAnswer { key, sources, warnings: query.warnings, ..Default::default() };

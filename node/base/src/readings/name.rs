@@ -3,6 +3,7 @@
 use std::collections::HashSet;
 
 use super::{compact, is_promise};
+use crate::mangled;
 
 /// Booking systems attach these to a given name. Hardly any name ends with one.
 const TITLES: [&str; 12] = ["MR", "MRS", "MISS", "MSTR", "MDM", "MLLE", "MX", "PROF", "CAPT", "CHD", "INF", "INFT"];
@@ -41,6 +42,10 @@ pub fn is_title(word: &str) -> bool {
 
 /// The likely readings of a name in `parts`, other than the name as written.
 pub fn names(parts: &[&str]) -> Vec<String> {
+    if let Some(parts) = mangled::repaired_parts(parts) {
+        let others = names(&Vec::from_iter(parts.iter().map(String::as_str)));
+        return [parts.join(" ")].into_iter().chain(others).collect();
+    }
     // In an undivided name, a slash stands between the surname and the given names.
     let (text, is_divided) = (parts.join(" "), parts.len() > 1);
     let segments = segments(&text, is_divided);
@@ -120,6 +125,7 @@ mod tests {
             (&["Pim & Maud", "Orlend"], "Pim Orlend"),
             (&["Pim Orlend / Edda Harnwick"], "Edda Harnwick"),
             (&["TZOU/MEIMRS"], "TZOU MEI"),
+            (&["BjÃ¶rn", "Orlend"], "Björn Orlend"),
         ] {
             assert!(names(parts).contains(&name.to_owned()), "{parts:?}: {:?}", names(parts));
         }

@@ -14,6 +14,7 @@ use crate::{
     admission::Class,
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
+        extent::Interest,
         read::Reading,
         stream::{AnswerStream, StreamCall, over},
         unary::Api,
@@ -61,6 +62,7 @@ impl Api {
         let (stream, request) = self.enter_stream(&operations::EXPORT, request).await?;
         let begin = || -> ApiResult<(Filter, Position)> {
             let filter = Filter::new(request.filter.as_ref())?;
+            stream.call.asks_for(Interest::of_filter(request.filter.as_ref()));
             let position = match request.resume_token.as_slice() {
                 [] => Position { start: None, after: None },
                 token => self.sealer().open(TokenKind::Export, &self.store().cluster(), token)?,

@@ -12,6 +12,7 @@ use crate::{
     admission::Class,
     errors::ApiResult,
     pipeline::{
+        extent::Interest,
         read::Reading,
         redact::{Seen, given_record, size},
         unary::{Api, Operate},
@@ -79,6 +80,7 @@ impl Operate for pb::ListRequest {
 
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let filter = Filter::new(self.filter.as_ref())?;
+        call.asks_for(Interest::of_filter(self.filter.as_ref()));
         let question = self.filter.as_ref().map(Message::encode_to_vec).unwrap_or_default();
         let page = Page::open(api, call, self.page_size, &self.page_token, &question)?;
         let after = page.after.as_deref().and_then(AlertId::from_slice);

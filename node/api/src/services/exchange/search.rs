@@ -5,6 +5,7 @@ use alert_core::{alert::Partition, pb};
 use crate::{
     errors::{ApiError, ApiResult},
     pipeline::{
+        extent::Interest,
         redact::parse_id,
         unary::{Api, Operate},
     },
@@ -21,6 +22,7 @@ impl Operate for pb::ScopedSearchRequest {
             return Err(ApiError::field("scope", "REQUIRED", "the search and the scope are required"));
         };
         check_size(call, search)?;
+        call.asks_for(Interest::of_query(search.query.as_ref()));
         call.scope.get_or_init(|| Box::new(scope.clone()));
         let reading = api.reading(call, search.read.as_ref()).await?;
         let LocalResult { reading, sources, disclosed, .. } = api.search_here(call, search, reading).await?;

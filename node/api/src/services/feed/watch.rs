@@ -19,6 +19,7 @@ use crate::{
     admission::Class,
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
+        extent::Interest,
         read::Reading,
         stream::{AnswerStream, StreamCall, over},
         unary::Api,
@@ -66,6 +67,7 @@ impl FeedService for Api {
 impl Api {
     async fn begin_watch(&self, call: &Call, request: &pb::WatchRequest) -> ApiResult<(Filter, Position)> {
         let filter = Filter::new(request.filter.as_ref())?;
+        call.asks_for(Interest::of_filter(request.filter.as_ref()));
         if filter.needs_record() {
             let message =
                 "a watch cannot filter by expiry, because an alert approaches its expiry without a feed event";

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 
 use prost_types::Timestamp;
 
-use super::mangled;
 use crate::{
     alert::{
         RuleSet,
@@ -20,6 +19,7 @@ use crate::{
     },
     pb,
 };
+use alert_base::mangled;
 
 /// Whether a field may be absent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

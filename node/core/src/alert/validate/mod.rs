@@ -4,7 +4,6 @@
 //! * `checker`: walks a message and collects errors
 //! * `parts`, `date`: checks that several sections share
 //! * `core`, `person`, `object`, `rest`: the sections of an alert
-//! * `mangled`: text and numbers that a wrong encoding or a spreadsheet has damaged
 //! * `minimum`: minimum fields by category and source, and quality flags
 //! * `agreement`, `hit`, `rules`, `live_sources`, `restriction`: the other stored messages
 
@@ -15,7 +14,6 @@ mod date;
 mod exchange;
 mod hit;
 mod live_sources;
-mod mangled;
 mod minimum;
 mod object;
 mod parts;

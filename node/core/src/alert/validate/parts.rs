@@ -35,6 +35,8 @@ pub(super) fn number(check: &mut Checker, field: &str, number: &str, need: Need)
     if super::is_spreadsheet_number(number) {
         let message = "looks reformatted by a spreadsheet, so searches will miss it; enter it again as text";
         check.warn_at(field, fault::SPREADSHEET_NUMBER, message);
+    } else if number.contains(char::is_alphanumeric) && alert_base::readings::is_placeholder_number(number) {
+        check.warn_at(field, fault::UNUSUAL, "looks like a placeholder; omit the number if it is not known");
     }
 }
 

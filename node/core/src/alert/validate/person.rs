@@ -1,12 +1,14 @@
 //! Section 3: persons and organisations.
 
+use alert_base::mangled;
+
 use super::{
     checker::{
         Checker,
         Need::{self, Optional, Required},
     },
     date::{self, When},
-    mangled, number,
+    number,
 };
 use crate::{
     alert::{

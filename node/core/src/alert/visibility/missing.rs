@@ -10,7 +10,8 @@ use crate::{
     pb,
 };
 
-/// The label that an entry would have. An empty category or owner stands for any.
+/// The label that an entry would have. An empty category or owner stands for any. Without a kind of
+/// subject, it says only who learns of the gap, and not which reads the gap concerns.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct MissingEntry {
     label: Label,
@@ -35,6 +36,7 @@ impl MissingEntry {
         if rules.category(&label.category).is_none() {
             (label.category, label.partition) = (String::new(), Partition::Open);
         }
+        let as_stated = label.clone();
         label.handling.retain(|it| is_code("handling", it));
         label.object_classes.retain(|it| is_code("object-class", it));
         label.deny.retain(|it| is_party(it) || rules.jurisdictions().contains(it.as_str()));
@@ -46,7 +48,16 @@ impl MissingEntry {
                 values.clear();
             }
         }
+        // It may have another object, or be meant to be hidden from callers that now learn of it.
+        if alert.objects.is_none() || label != as_stated {
+            label.subject_kind = pb::SubjectKind::Unspecified.into();
+        }
         Self { purposes: std::mem::take(&mut label.purposes), label }
+    }
+
+    #[doc(hidden)]
+    pub fn label(&self) -> &Label {
+        &self.label
     }
 }
 

@@ -1,6 +1,6 @@
 //! An alert's names, each with the personal details recorded under that name.
 
-use alert_base::readings;
+use alert_base::{mangled, readings};
 use smallvec::SmallVec;
 
 use super::name_entry::Traits;
@@ -106,10 +106,13 @@ pub fn name_forms(section: &pb::IdentitySection, normaliser: Normaliser) -> Vec<
                 forms.push(identity.form(tokens, name.origin() == pb::NameOrigin::Generated));
             }
             // "Orlend & Sons (UK)" is one name.
-            if !identity.is_organisation {
-                let others = readings::names(&texts).into_iter().map(|text| normaliser.tokens(&[&text]));
-                forms.extend(others.filter(|tokens| !tokens.is_empty()).map(|tokens| identity.form(tokens, true)));
-            }
+            let others = if identity.is_organisation {
+                Vec::from_iter(mangled::repaired_parts(&texts).map(|parts| parts.join(" ")))
+            } else {
+                readings::names(&texts)
+            };
+            let others = others.into_iter().map(|text| normaliser.tokens(&[&text]));
+            forms.extend(others.filter(|tokens| !tokens.is_empty()).map(|tokens| identity.form(tokens, true)));
         }
     }
     forms
@@ -143,5 +146,6 @@ fn tokens_of<'a>(
 ) -> (SmallVec<[&'a str; 8]>, Vec<Token>) {
     let parts: SmallVec<[&str; 8]> = parts.filter(|(kind, _)| *kind != "title").map(|(_, text)| text).collect();
     let tokens = normaliser.tokens(&parts);
-    if tokens.is_empty() { (smallvec::smallvec![full_text], normaliser.tokens(&[full_text])) } else { (parts, tokens) }
+    let is_empty = tokens.is_empty() && mangled::repaired_parts(&parts).is_none();
+    if is_empty { (smallvec::smallvec![full_text], normaliser.tokens(&[full_text])) } else { (parts, tokens) }
 }

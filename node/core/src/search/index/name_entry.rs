@@ -5,18 +5,19 @@ use serde::{Deserialize, Serialize};
 use super::{
     IndexInput,
     form::{NameForm, name_forms},
+    key::Head,
 };
 use crate::{
-    alert::LabelId,
+    alert::{AlertId, LabelId, Partition, StoredAlert},
     pb,
-    search::Normaliser,
     search::normalise::{
         country::Country,
         date::BirthDate,
         name::{Role, Token},
         retyped,
     },
-    state::ViewError,
+    search::{Normaliser, Normalisers, session::unreadable},
+    state::{View, ViewError, family::Family},
 };
 
 /// The names of one active alert.
@@ -65,6 +66,28 @@ impl NameEntry {
         let IndexInput { label, priority, created_at_ms, .. } = *input;
         (!identities.is_empty()).then_some(Self { label, priority, created_at_ms, identities })
     }
+
+    /// Releases before 0.5.0 indexed a double-encoded name only as written. This adds its repaired form from the record.
+    pub(in crate::search) fn add_repairs(&mut self, view: &dyn View, head: Head, id: AlertId) -> Result<(), ViewError> {
+        let mut names = self.identities.iter().flat_map(|identity| &identity.names);
+        // A held entry also has the names of earlier versions.
+        if head.partition != Partition::Held
+            && names.any(|(_, name)| may_be_double_encoded(name))
+            && let Some(normaliser) = Normalisers::default().get(head.normaliser)
+            && let Some(record) = view.get(Family::Alerts, id.as_bytes())?
+        {
+            let alert = StoredAlert::decode(&record).and_then(|record| record.to_alert());
+            self.identities = identities(&alert.map_err(|error| unreadable(id, error))?, normaliser);
+        }
+        Ok(())
+    }
+}
+
+/// True if the first byte of a UTF-8 sequence, read as Latin-1, is followed by no plain letter. Most second bytes read
+/// as signs, which end a word.
+fn may_be_double_encoded(words: &str) -> bool {
+    let mut rests = words.split(['Ã', 'Ä', 'Å', 'Æ', 'È', 'Ì', 'Î', 'Ï', 'Ð', 'Ñ', 'Ø', 'Ù', 'Ú', 'Û']).skip(1);
+    !words.is_ascii() && rests.any(|rest| !rest.starts_with(|next: char| next.is_ascii_alphabetic()))
 }
 
 pub(super) fn identities(alert: &pb::Alert, normaliser: Normaliser) -> Vec<EntryIdentity> {

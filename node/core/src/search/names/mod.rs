@@ -18,7 +18,7 @@ use fixedbitset::FixedBitSet;
 
 pub use self::merge::{Merge, Merged};
 use self::{builder::Builder, segment::Segment};
-use super::index::key::Head;
+use super::index::{key::Head, name_entry::NameEntry};
 use crate::{
     alert::{AlertId, LabelId, Partition},
     codec,
@@ -71,7 +71,9 @@ impl NameIndex {
             if head.partition == Partition::Held && builder.alerts() == merge::HELD_SEGMENT_ALERTS {
                 stack.push(std::mem::take(builder).into_layer(head));
             }
-            builder.add(id, codec::decode(value)?, stack)?;
+            let mut entry: NameEntry = codec::decode(value)?;
+            entry.add_repairs(view, head, id)?;
+            builder.add(id, entry, stack)?;
             Ok(true)
         })?;
         for (head, builder) in builders {

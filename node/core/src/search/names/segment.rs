@@ -27,7 +27,7 @@ use crate::{
 /// The heap memory of a typical [`Word`].
 const WORD_BYTES: usize = 640;
 
-/// A date in the order of a segment's rows: all partial dates and 1 January by year, then all other dates.
+/// A date in the order of a segment's rows: all partial and assigned dates by year, then all other dates.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Day(u32);
 

@@ -54,6 +54,11 @@ impl Date {
         self.month == 1 && self.day == 1
     }
 
+    /// 1 January, 1 July or 31 December: authorities assign one of these when only the year is known.
+    pub(crate) fn is_assigned(self) -> bool {
+        matches!((self.month, self.day), (1 | 7, 1) | (12, 31))
+    }
+
     /// Year (big-endian), month, day.
     pub fn to_bytes(self) -> [u8; 4] {
         let year = self.year.to_be_bytes();
@@ -69,9 +74,9 @@ impl Date {
         })
     }
 
-    /// A full date other than 1 January.
+    /// A full date other than 1 January, 1 July and 31 December.
     pub fn is_a_birthday(self) -> bool {
-        self.is_full() && !self.is_new_year()
+        self.is_full() && !self.is_assigned()
     }
 
     /// Every date of which exactly one digit of YYYYMMDD differs.

@@ -9,6 +9,7 @@ use super::{name::Token, scripts::Script};
 
 /// Names a line, the groups of one name apart; made by `examples/name_variants.rs`.
 const COMPRESSED: &[u8] = include_bytes!("../../../data/name-variants.gz");
+const COMPANY_WORDS: &str = include_str!("../../../data/company-words.txt");
 
 /// Stands between the readings of a Chinese character in its [`key`].
 pub const READINGS_APART: char = '·';
@@ -36,7 +37,8 @@ impl Table {
             .read_to_string(&mut text)
             .expect("the table is part of the program, and a test reads it");
         let mut table = Self::default();
-        for (group, line) in text.lines().enumerate() {
+        let companies = COMPANY_WORDS.lines().filter(|line| !line.starts_with('#'));
+        for (group, line) in text.lines().chain(companies).enumerate() {
             table.names.extend(line.split(' ').map(|name| (hash(name), group as u32)));
             let long = line.split(' ').filter(|name| name.is_ascii() && name.len() >= COMPOUND_LETTERS_MIN);
             table.long_names.push(long.collect::<Vec<_>>().join(" ").into());

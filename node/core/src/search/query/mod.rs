@@ -3,7 +3,7 @@
 mod parse;
 mod typed;
 
-pub use parse::parse;
+pub use parse::{parse, parse_on};
 
 use super::{
     Normaliser,

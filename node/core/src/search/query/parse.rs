@@ -1,29 +1,25 @@
 //! Converts `pb::Query` to [`ParsedQuery`]. Every searchable part is kept, and all validation errors are reported at
 //! once.
 
+mod companies;
+mod person;
 mod readings;
 mod zone;
 
-use alert_base::readings::is_placeholder_date;
+use alert_base::{doubts, readings::is_placeholder_number, time::CivilDate};
 use prost::Message;
 
-use super::{Gap, Leg, NumberQuery, ParsedQuery, PersonQuery, typed};
+use super::{Gap, Leg, NumberQuery, ParsedQuery, typed};
 use crate::{
     alert::{check_digit, party},
-    limits::{
-        LIST_ITEMS_MAX, QUERY_BYTES_MAX, QUERY_LEGS_MAX, QUERY_TEXT_BYTES_MAX, QUERY_TOKENS_MAX, SHORT_TEXT_BYTES_MAX,
-    },
+    limits::{QUERY_BYTES_MAX, QUERY_LEGS_MAX, QUERY_TEXT_BYTES_MAX, SHORT_TEXT_BYTES_MAX},
     pb,
     search::{
         Normaliser,
         identifier::stated,
-        index::form,
         normalise::{
             country::Country,
-            date::Date,
-            name::effective,
             number::{NumberKind, VIN_CHARS, VIN_TAIL_CHARS},
-            retyped,
         },
     },
 };
@@ -32,8 +28,20 @@ use crate::{
 /// What cannot be searched is a warning beside what can. The error is for a query in which nothing can, and holds every
 /// fault.
 pub fn parse(query: &pb::Query, reference_year: u32, normaliser: Normaliser) -> Result<ParsedQuery, Vec<pb::Fault>> {
+    parse_on(query, reference_year, CivilDate { year: reference_year, month: 12, day: 31 }, normaliser)
+}
+
+/// As [`parse`]. Nobody is born after `today`.
+#[doc(hidden)]
+pub fn parse_on(
+    query: &pb::Query,
+    reference_year: u32,
+    today: CivilDate,
+    normaliser: Normaliser,
+) -> Result<ParsedQuery, Vec<pb::Fault>> {
     check_size(query)?;
     let mut parser = Parser {
+        today,
         legs: legs(query),
         explicit: !query.legs.is_empty(),
         parsed: ParsedQuery { normaliser, ..Default::default() },
@@ -95,6 +103,7 @@ fn legs(query: &pb::Query) -> Vec<Leg> {
 }
 
 struct Parser {
+    today: CivilDate,
     legs: Vec<Leg>,
     explicit: bool,
     parsed: ParsedQuery,
@@ -170,130 +179,16 @@ impl Parser {
         if let Some(mut number) = self.number(Leg::Document, "query.document.number", &document.number) {
             number.country = self.party("query.document.issuing_country", document.issuing_country.as_ref());
             number.document_type = value(&document.r#type);
-            if typed::is_remark(&document.number) {
-                self.parsed.gaps.push(Gap::unless_found("give the document's number, not a remark"));
+            let kind = Some(&*number.document_type).filter(|kind| !kind.is_empty());
+            if is_placeholder_number(&document.number) {
+                // An alert with the same placeholder says nothing about the document.
+                self.parsed.gaps.push(Gap::always("give the number itself, not a placeholder"));
+            } else if typed::is_remark(&document.number) || !doubts::is_document_number(&document.number, kind) {
+                self.parsed.gaps.push(Gap::unless_found("give the document's number alone, not a remark"));
             }
             self.add_number(number, &document.number);
         } else if document.number.is_empty() {
             self.refuse("query.document.number", "REQUIRED", "a document search needs a number");
-        }
-    }
-
-    fn person(&mut self, person: &pb::PersonQuery) {
-        const PATH: &str = "query.person";
-        if let Some(mut number) = self.number(Leg::Person, "query.person.national_number", &person.national_number) {
-            number.kinds = vec![NumberKind::NationalNumber];
-            number.national_kinds = person.national_number_kinds.iter().map(|kind| kind.value.clone()).collect();
-            self.add_number(number, &person.national_number);
-        }
-        if let Some(date) = &person.birth_date {
-            self.birth_date(date);
-        }
-        let bytes: usize = person.names.iter().map(String::len).sum();
-        if bytes > QUERY_TEXT_BYTES_MAX {
-            self.refuse(&format!("{PATH}.names"), "TOO_LONG", format!("are longer than {QUERY_TEXT_BYTES_MAX} bytes"));
-            return;
-        }
-        if person.nationalities.len() > LIST_ITEMS_MAX {
-            self.refuse(&format!("{PATH}.nationalities"), "TOO_MANY", format!("at most {LIST_ITEMS_MAX} are allowed"));
-            return;
-        }
-        if person.names.iter().any(|name| typed::has_wildcard(name)) {
-            let message = "have a wildcard or a lost character, which cannot be searched: give whole names, or leave it \
-                out and mark the names as cut";
-            return self.refuse(&format!("{PATH}.names"), "WILDCARD", message);
-        }
-        let names: Vec<&str> = person.names.iter().map(String::as_str).collect();
-        let mut tokens = self.parsed.normaliser.tokens(&names);
-        if tokens.is_empty() {
-            if person.names.iter().any(|name| !name.trim().is_empty()) {
-                self.refuse(&format!("{PATH}.names"), "NO_CONTENT", "contain no searchable name");
-            } else if person.national_number.is_empty() {
-                self.refuse(&format!("{PATH}.names"), "REQUIRED", "a person search needs a name or a national number");
-            }
-            return;
-        }
-        if tokens.len() >= QUERY_TOKENS_MAX {
-            self.warn(
-                &format!("{PATH}.names"),
-                "TOO_MANY",
-                format!("only the first {QUERY_TOKENS_MAX} names are searched"),
-            );
-            tokens.truncate(QUERY_TOKENS_MAX);
-        }
-        let is_dated = person.birth_date.as_ref().is_some_and(|date| Date::from_partial(date).is_full());
-        if effective(&tokens).count() < 2 && !is_dated {
-            let message = "a single name without a full date of birth finds only exact matches";
-            self.warn(&format!("{PATH}.names"), "VAGUE", message);
-        }
-        if self.runs(Leg::Person) {
-            let parties = person.nationalities.iter().enumerate();
-            let nationalities =
-                parties.map(|(at, party)| self.country(&format!("{PATH}.nationalities[{at}]"), &party.code));
-            let nationalities = nationalities.filter(|country| country.is_known()).collect();
-            let plain = PersonQuery {
-                tokens,
-                birth_date: person.birth_date.as_ref().map(Date::from_partial).unwrap_or_default(),
-                other_birth_date: Date::UNKNOWN,
-                gender: person.gender.as_ref().map_or(0, |code| form::gender(&code.value)),
-                nationalities,
-                strict: person.strict,
-                names_may_be_cut: person.names_may_be_cut,
-                with_coincidences: person.with_coincidences,
-                notes: Vec::new(),
-            };
-            if names.iter().any(|name| name.contains("__") || name.ends_with('_')) {
-                self.parsed.gaps.push(Gap::unless_found("give whole names, because _ is not a wildcard"));
-            }
-            if person.names_may_be_cut && !is_dated {
-                self.parsed.gaps.push(Gap::unless_found("give one whole name, or the full date of birth"));
-            }
-            self.add_names(&plain, &names);
-            if person.birth_date.is_some_and(|date| is_placeholder_date(date.year, date.month, date.day)) {
-                self.warn(
-                    &format!("{PATH}.birth_date"),
-                    "UNUSUAL",
-                    "may stand for an unknown date: searched with and without it",
-                );
-                self.add_names(&PersonQuery { birth_date: Date::UNKNOWN, ..plain.clone() }, &names);
-            }
-            if let Some(text) = typed::without_numbers(&names) {
-                self.warn(&format!("{PATH}.names"), "UNUSUAL", "have a number: searched with and without it");
-                self.parsed.gaps.push(Gap::unless_found("give dates and numbers in their own fields, not in the name"));
-                self.parsed.has_guessed_name |= self.add_reading(&plain, &text) > 0;
-            }
-        }
-    }
-
-    /// Adds the plain reading of a name, and its retyped reading if there is one. Returns how many are new.
-    fn add_person(&mut self, plain: PersonQuery, texts: &[&str]) -> usize {
-        let before = self.parsed.persons.len();
-        let retyped = retyped::name(&plain.tokens, texts.iter().copied());
-        let retyped = retyped.map(|tokens| PersonQuery { tokens, ..plain.clone() });
-        for person in [plain].into_iter().chain(retyped).filter(|person| !person.tokens.is_empty()) {
-            if !self.parsed.persons.contains(&person) {
-                self.parsed.persons.push(person);
-            }
-        }
-        self.parsed.persons.len() - before
-    }
-
-    /// Parts that no date has count as unknown, and are told.
-    fn birth_date(&mut self, date: &pb::PartialDate) {
-        const PATH: &str = "query.person.birth_date";
-        let parsed = Date::from_partial(date);
-        for (part, given, kept) in [
-            ("year", date.year, u32::from(parsed.year)),
-            ("month", date.month, u32::from(parsed.month)),
-            ("day", date.day, u32::from(parsed.day)),
-        ] {
-            if given.is_some_and(|given| given != kept) {
-                self.fault(
-                    &format!("{PATH}.{part}"),
-                    "OUT_OF_RANGE",
-                    format!("is not a valid {part} for a date of birth"),
-                );
-            }
         }
     }
 
@@ -406,6 +301,7 @@ impl Parser {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::search::normalise::date::Date;
 
     const YEAR: u32 = 2026;
     fn parse(query: &pb::Query, year: u32) -> Result<ParsedQuery, Vec<pb::Fault>> {

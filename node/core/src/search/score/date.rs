@@ -21,7 +21,7 @@ pub enum DateMatch {
     Within,
     /// One digit of eight differs, two neighbours changed places, or it is the next day.
     Digit,
-    /// The year agrees. One side has 1 January, or one mistake explains the different month or day.
+    /// The year agrees. One side has an assigned date, or one mistake explains the different month or day.
     Year,
     /// The year before or after.
     YearNear,
@@ -108,7 +108,9 @@ pub fn compare(query: Date, birth: BirthDate) -> DateMatch {
     let as_asked = query.month == 0 || query.day == 0 && query.month == date.month;
     match query.year.abs_diff(date.year) {
         0 if as_asked => DateMatch::AsAsked,
-        0 if query.is_new_year() && date.month > 1 || date.is_new_year() && query.month > 1 => DateMatch::Year,
+        0 if (query.is_assigned() || date.is_assigned()) && date.month != 0 && date.month != query.month => {
+            DateMatch::Year
+        }
         0 => DateMatch::Within,
         1 => DateMatch::YearNear,
         _ => DateMatch::Conflict,
@@ -125,11 +127,11 @@ pub fn best(query: Date, other: Date, dates: impl IntoIterator<Item = BirthDate>
     dates.into_iter().map(|birth| compare(query, birth).min(compare(other, birth))).min().unwrap_or(DateMatch::Unknown)
 }
 
-/// The best agreement with those of a record's dates that allow the query's date to be true. A record's 1 January
+/// The best agreement with those of a record's dates that allow the query's date to be true. A record's assigned date
 /// allows its whole year.
 pub fn best_consistent(query: Date, dates: &[BirthDate]) -> Option<DateMatch> {
     let agreement = |birth: &BirthDate| {
-        let is_placeholder = birth.date.is_new_year() && birth.date.year == query.year;
+        let is_placeholder = birth.date.is_assigned() && birth.date.year == query.year;
         Some(compare(query, *birth)).filter(|date| date.is_consistent()).or(is_placeholder.then_some(DateMatch::Year))
     };
     dates.iter().filter_map(agreement).min()
@@ -138,7 +140,7 @@ pub fn best_consistent(query: Date, dates: &[BirthDate]) -> Option<DateMatch> {
 fn whole(query: Date, date: Date) -> DateMatch {
     let (a, b) = (query.digits(), date.digits());
     let differing = a.iter().zip(b).filter(|(a, b)| **a != *b).count();
-    let weak = query.is_new_year() || date.is_new_year();
+    let weak = query.is_assigned() || date.is_assigned();
     // 1968 typed as 1986, 21 as 12.
     let is_turned =
         differing == 2 && (0..a.len() - 1).any(|at| a[at] != b[at] && a[at] == b[at + 1] && a[at + 1] == b[at]);
@@ -164,8 +166,8 @@ fn without_year(query: Date, date: Date) -> DateMatch {
 }
 
 fn stated_parts_conflict(a: Date, b: Date) -> bool {
-    // 1 January stands for "not known" on either side.
-    let weak = a.is_new_year() || b.is_new_year();
+    // An assigned date stands for "not known" on either side.
+    let weak = a.is_assigned() || b.is_assigned();
     let conflict = |a: u8, b: u8| a != 0 && b != 0 && a != b;
     !weak && (conflict(a.month, b.month) || conflict(a.day, b.day))
 }
@@ -202,6 +204,8 @@ mod tests {
             (date(1974, 8, 21), DateMatch::Digit),
             (date(1974, 8, 11), DateMatch::Digit),
             (date(1974, 1, 1), DateMatch::Year),
+            (date(1974, 7, 1), DateMatch::Year),
+            (date(1974, 12, 31), DateMatch::Year),
             (date(1974, 0, 0), DateMatch::Within),
             (date(1974, 8, 0), DateMatch::Within),
             (date(1974, 8, 30), DateMatch::Conflict),

@@ -2,6 +2,7 @@
 //! floating point and depends on no order other than the record's own.
 
 pub mod assign;
+pub mod booking;
 pub mod bound;
 pub mod date;
 pub mod distance;

@@ -7,6 +7,7 @@ use smallvec::SmallVec;
 use super::{
     FULL,
     assign::{Assignment, Pairing, Pairings, Places},
+    booking,
     join::{JOINED_OTHERWISE, Join, Spelling, SpellingBook, joins, may_be},
     spacing,
     token::{self, AskedToken, SAME_LOOSELY},
@@ -158,7 +159,10 @@ impl<'a> AskedName<'a> {
         // A match with an extra word counts without a date too, which this one does not.
         let may_be_attached = by_words.as_ref().is_some_and(|score| !score.has_extra_word);
         let attached = || may_be_attached.then(|| spacing::with_attached_letters(self.tokens, record))?;
-        let mistyped = is_poor.then(|| spacing::a_letter_off(self.tokens, record).or_else(attached)).flatten();
+        let may_be_booked = may_be_attached || by_words.is_none();
+        let booked = || may_be_booked.then(|| booking::joined_and_cut(self.tokens, record))?;
+        let mistyped = || spacing::a_letter_off(self.tokens, record).or_else(attached).or_else(booked);
+        let mistyped = is_poor.then(mistyped).flatten();
         let others = [respaced, mistyped.into_iter().collect(), rivals].into_iter().filter(|first| !first.is_empty());
         let judge = |first| self.judge(record, self.assign(first, record, may_be_cut, profile), profile);
         others.filter_map(judge).fold(by_words, |best, other| {

@@ -146,7 +146,8 @@ fn what_cannot_be_searched_keeps_nothing_else_from_being_searched() {
     let no_month = Some(by_name("Anna Eriksson", Some(date(1974, 18, 12))));
     let query = pb::Query { document, person: no_month, ..Default::default() };
     assert_eq!(store.ids(&query), [stolen, wanted], "the rest of the date is searched");
-    assert_eq!(told(&parse(&query).unwrap().warnings), ["warning: query.person.birth_date.month OUT_OF_RANGE"]);
+    let warnings = ["warning: query.person.birth_date UNUSUAL", "warning: query.person.birth_date.month OUT_OF_RANGE"];
+    assert_eq!(told(&parse(&query).unwrap().warnings), warnings);
 
     let no_day = Some(by_name("Anna Eriksson", Some(date(1974, 9, 31))));
     let query = pb::Query { person: no_day, ..Default::default() };

@@ -174,6 +174,12 @@ impl Filter {
         }
     }
 
+    /// False if a query name or initial begins like none of these words.
+    pub fn has_first_letters<'a>(&self, words: impl Iterator<Item = &'a Features>) -> bool {
+        let letters = words.fold(0, |all, word| all | word.first_letters);
+        self.tokens.iter().all(|token| token.role == Role::Particle || token.first_letters & letters != 0)
+    }
+
     /// False if more than one typo lies between the whole name and the whole query.
     pub fn may_be_a_letter_off<'a>(&self, words: impl Iterator<Item = &'a Features>) -> bool {
         joined(words).zip(self.whole).is_some_and(|(name, query)| name.may_be_a_letter_off(&query))

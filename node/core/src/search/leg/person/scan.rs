@@ -16,6 +16,7 @@ use crate::search::{
     normalise::name::TOKENS_MAX,
     score::{
         assign::{Pairings, Places},
+        booking::joined_and_cut,
         bound::Bound,
         person::Scorer,
         spacing::with_attached_letters,
@@ -168,6 +169,12 @@ impl<'a, 's: 'a> Scan<'a, 's> {
         if dated == Dated::Exact && marks.iter().any(|mark| mark.is(Mark::CLOSE)) {
             let name = ByWord::from_iter(row.words.iter().map(|word| self.segment.words[*word as usize].token.clone()));
             if with_attached_letters(&self.scorer.query.tokens, &name).is_some() {
+                return self.survivors.push(Survivor { row, dated, unrelated: Places::default(), distance: 1 });
+            }
+        }
+        if dated == Dated::Exact && filter.has_first_letters((0..length).map(features)) {
+            let name = ByWord::from_iter(row.words.iter().map(|word| &self.segment.words[*word as usize].token));
+            if joined_and_cut(&self.scorer.query.tokens, &name).is_some() {
                 return self.survivors.push(Survivor { row, dated, unrelated: Places::default(), distance: 1 });
             }
         }

@@ -1,6 +1,6 @@
 //! Adds the further readings of a query's names and numbers, and a gap for text that stands for no value.
 
-use alert_base::readings;
+use alert_base::{doubts, readings};
 
 use super::Parser;
 use crate::{
@@ -8,6 +8,7 @@ use crate::{
     search::{
         normalise::{
             date::Date,
+            number::VIN_CHARS,
             parts::{self, PARTS_MAX},
             text, variants,
         },
@@ -36,8 +37,11 @@ impl Parser {
         if parts.len() > PARTS_MAX {
             self.parsed.gaps.push(Gap::always("give fewer numbers in one field"));
         }
-        if readings::is_placeholder_number(text) {
+        // Some VINs have a row of X.
+        if readings::is_placeholder_number(text) || doubts::is_masked(text) && whole.number.len() != VIN_CHARS {
             self.parsed.gaps.push(Gap::unless_found("give the number itself, not a placeholder"));
+        } else if doubts::is_damaged(text) {
+            self.parsed.gaps.push(Gap::unless_found("correct the number's damaged characters"));
         }
         let parts = Vec::from_iter(parts.into_iter().take(PARTS_MAX).map(|part| whole.for_part(part)));
         self.parsed.numbers.push(whole);
