@@ -104,12 +104,17 @@ impl TestStore {
     }
 
     /// Makes a source a watch list whose sync is overdue. That of the [`samples`] is "UK". It gets one stolen number
-    /// plate, and the searches of callers who may see that are not fully searched.
+    /// plate and one cancelled missing person. The searches of callers who may see these are not fully searched.
     pub async fn make_stale(&self, source: &str) {
         const MAX_AGE: Duration = Duration::from_millis(1);
-        let mut alert = samples::stolen_plate("GB", "ZZ70QQZ");
-        alert.core.get_or_insert_default().source.get_or_insert_default().system = source.into();
-        self.create(alert).await;
+        let listed = |mut alert: pb::Alert| {
+            alert.core.get_or_insert_default().source.get_or_insert_default().system = source.into();
+            self.create(alert)
+        };
+        listed(samples::stolen_plate("GB", "ZZ70QQZ")).await;
+        // A list that has never had a person leaves searches for travellers complete.
+        let person = listed(samples::missing_person("Zeddra", "Quorvane", pb::PartialDate::ymd(1970, 3, 4))).await;
+        self.bureau().cancel_alert(&person, "located").await.expect("the store refused the cancellation");
         self.put_source(source, MAX_AGE).await;
         // The test's own clock may be paused.
         std::thread::sleep(3 * MAX_AGE);

@@ -86,6 +86,9 @@ async fn a_stale_source_and_a_lost_quorum_are_never_clear() {
     for client in [&gate, &store.partner(samples::agreement("FR")).await] {
         assert_eq!(client.check(query()).await.unwrap().verdict(), Verdict::NotFullySearched);
     }
+    let by_name = pb::PersonQuery { names: vec!["Maud Orlend".into()], ..Default::default() };
+    let query_by_name = Query { person: Some(by_name), ..Default::default() };
+    assert_eq!(gate.check(query_by_name).await.unwrap().verdict(), Verdict::NotFullySearched);
     assert!(matches!(gate.feed().await.unwrap().next().await.unwrap(), Event::Incomplete(_)));
     store.make_fresh("UK").await;
 

@@ -29,13 +29,13 @@ const STRONG: i32 = 6 * BIT;
 /// With this `coincidence_ppm_max`, candidates are shown from a weight of zero. Each doubling takes one bit off.
 const PPM_AT_ZERO: u64 = 8_000;
 /// The least weight, in bits, with which a person who was left out is worth a second look.
-pub(crate) const SECOND_LOOK_BITS: i32 = -7;
+pub(crate) const SECOND_LOOK_BITS: i32 = -8;
 /// For a second look, each loss of this many points in the spelling of the matching words costs a bit.
 const POINTS_PER_BIT: u32 = 500;
 /// The cost of a date, a gender or a word that takes the score below the threshold.
-const FURTHER_DIFFERENCE_BITS: i32 = 4;
-/// The same for a query without a date, in which the difference is nearly always a word.
-const UNDATED_DIFFERENCE_BITS: i32 = 3;
+const FURTHER_DIFFERENCE_BITS: i32 = 2;
+/// The cost of any difference between the names.
+const OTHER_NAME_BITS: i32 = 2;
 /// Names come in cultures, so each name after the rarest says less than its frequency suggests.
 const DEPENDENCE: i32 = 3 * BIT;
 /// Added to the number of alerts. In a nearly empty store every name would otherwise look common.
@@ -125,17 +125,15 @@ impl NameWeight {
     }
 
     /// The weight of the whole match in whole bits, less a cost for its differences. Namesakes have them more often than
-    /// the person sought. A missing or conflicting word is in the weight already, and is common in a true alias.
+    /// the person sought. A missing or conflicting word costs little, because it is common in a true alias.
     pub(crate) fn bits(self, found: &Match) -> i32 {
         let pairings = &found.name.pairings;
         let lost: u32 = pairings.iter().map(|pairing| super::FULL.saturating_sub(pairing.points)).sum();
         let of_spelling = lost / pairings.len().max(1) as u32 / POINTS_PER_BIT;
-        let further = match found.date {
-            _ if !found.needs_rare_name => 0,
-            DateMatch::NotAsked => UNDATED_DIFFERENCE_BITS,
-            _ => FURTHER_DIFFERENCE_BITS,
-        };
-        self.total(found).div_euclid(BIT) - of_spelling as i32 - further
+        let of_name = of_spelling as i32 + if found.name.naming == Naming::Same { 0 } else { OTHER_NAME_BITS };
+        let has_dated_conflict = found.name.conflicts > 0 && found.date != DateMatch::NotAsked;
+        let further = if found.needs_rare_name { FURTHER_DIFFERENCE_BITS + i32::from(has_dated_conflict) } else { 0 };
+        self.total(found).div_euclid(BIT) - of_name - further
     }
 
     fn total(self, found: &Match) -> i32 {
