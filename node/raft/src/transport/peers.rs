@@ -435,6 +435,8 @@ impl Inner {
                         // Nobody listens any more when the node stops.
                         let _ = self.came_up.send(node_id);
                     }
+                    // A node that joins is dialled before the membership says that it is a port.
+                    let is_of_port = is_of_port || self.hello.port_links.has(node_id);
                     tokio::select! {
                         biased;
                         () = connection.run(kind, reports, state, &self.hello, self.ping_interval(node_id)) => {}
