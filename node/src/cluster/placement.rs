@@ -43,7 +43,7 @@ pub struct Delays {
     pub disk_now: Duration,
     /// How long a write would wait for the CPU.
     pub scheduling: Duration,
-    /// On the leader: the usual time from a proposal to its answer.
+    /// On the leader: the usual time from a proposal to its answer, less the round trip, which can change at once.
     pub writes: Duration,
 }
 
@@ -141,7 +141,7 @@ impl Placement {
         }
     }
 
-    fn round_trip(&self) -> Option<Duration> {
+    pub fn round_trip(&self) -> Option<Duration> {
         self.node.peers().quorum_round_trip(self.node.view().membership().voter_ids())
     }
 
@@ -155,7 +155,7 @@ impl Placement {
         let (delays, site) = (*self.delays.lock(), self.site(&self.node.options().node.data_centre));
         let least =
             if self.node.health().is_raised(Condition::DiskSlow) { SERVED_STALENESS_MAX } else { Duration::ZERO };
-        let latency = self.round_trip().map(|round_trip| delays.writes.max(round_trip + delays.disk).max(least));
+        let latency = self.round_trip().map(|round_trip| (round_trip + delays.writes.max(delays.disk)).max(least));
         let (id, offer) = (self.node.id(), Offer { fitness: self.fitness(), latency });
         Voter { id, offer, lags: false, unreached: self.unreached(id).len(), site }
     }

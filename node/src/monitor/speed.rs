@@ -56,7 +56,8 @@ impl Duty<Admin> for Speed {
         // On a busy disk the median age of an fsync is half its duration. Unlike that, the age is known while it runs.
         let disk = 2 * median(add(&mut self.fsync_ages, log.max(audit)));
         let lateness = add(&mut self.lateness, self.due.elapsed()).iter().sum::<Duration>() / LONG_SAMPLES as u32;
-        let writes = median(add(&mut self.writes, node.proposer().latency()));
+        let round_trip = admin.placement.round_trip().unwrap_or_default();
+        let writes = median(add(&mut self.writes, node.proposer().latency().saturating_sub(round_trip)));
         *admin.placement.delays.lock() =
             Delays { disk, disk_now: log.max(state).max(audit), scheduling: lateness * WAKE_UPS_PER_WRITE, writes };
 

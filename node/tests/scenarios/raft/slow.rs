@@ -136,6 +136,39 @@ async fn distant_voters_serve_searches_keep_their_leader_and_replace_a_dead_one(
     }
 }
 
+/// The first node of a site is a port until it is promoted, and learns that while it connects.
+#[tokio::test(start_paused = true)]
+async fn voters_that_joined_at_new_sites_measure_their_links_as_often_as_others() {
+    let mut world = World::new();
+    world.sites.extend([(2, "b"), (3, "c")]);
+    let links = [(1, 2), (1, 3), (2, 3)];
+    links.into_iter().for_each(|(a, b)| world.pipes.shape(a, b, NEAR, None));
+    let world = world.formed(3).await;
+    sleep(10 * SECOND).await;
+    links.into_iter().for_each(|(a, b)| world.pipes.shape(a, b, FAR, None));
+    sleep(2 * SECOND).await;
+    for (from, to) in links.into_iter().flat_map(|(a, b)| [(a, b), (b, a)]) {
+        assert!(world.node(from).peers().round_trip(to) >= FAR, "from node {from} to node {to}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_leader_stays_when_all_links_change_alike() {
+    let world = cluster(3, NEAR).await;
+    let before = leader(&world);
+    under_writes(&world, async {
+        // The uneven periods meet the pings, and the leader's window of write times, at different points.
+        for period_ms in [12_000, 6100, 4700, 3300, 2900, 5200, 2450] {
+            for round_trip in [FAR, NEAR] {
+                [(1, 2), (1, 3), (2, 3)].into_iter().for_each(|(a, b)| world.pipes.shape(a, b, round_trip, None));
+                sleep(Duration::from_millis(period_ms)).await;
+                assert_eq!(leader(&world), before, "{period_ms} ms after a change to {round_trip:?}");
+            }
+        }
+    })
+    .await;
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_follower_confirms_the_leader_only_if_the_two_are_a_quorum() {
     let world = cluster(3, FAR).await;
