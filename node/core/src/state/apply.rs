@@ -143,6 +143,10 @@ fn execute_without_rules(writer: &mut Writer<'_>, proposal: &Proposal) -> Option
         Command::PutOfficerPolicy { policy, expected_version } => {
             callers::put_officer_policy(writer, policy.clone(), *expected_version)
         }
+        Command::AcceptAuditGap { hash, acceptance } => super::audit_review::accept_gap(writer, hash, acceptance),
+        Command::NameOfficer { verified_by, officer, name } => {
+            super::audit_review::name_officer(writer, verified_by, officer, name)
+        }
         _ => return None,
     })
 }
@@ -203,6 +207,8 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         | Command::ReserveQuota { .. }
         | Command::PutCaller { .. }
         | Command::PutOfficerPolicy { .. }
+        | Command::AcceptAuditGap { .. }
+        | Command::NameOfficer { .. }
         | Command::Enable { .. } => unreachable!("done by execute_without_rules"),
         Command::Create { id, alert, as_draft } => step.create(id, alert, as_draft),
         Command::Update { id, expected_version, alert } => step.update(id, expected_version, alert),

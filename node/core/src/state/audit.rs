@@ -7,7 +7,8 @@ use super::{
     View, ViewError,
     command::{Outcome, Rejection},
     context::Applied,
-    family::{Family, sys},
+    family::{Family, PINNED_ANCHORS, sys},
+    level::{AUDIT_REVIEW_LEVEL, read_command_level},
     scan_prefix,
     writer::Writer,
 };
@@ -27,6 +28,10 @@ fn kept_key(node_id: u64, at_ms: u64) -> Vec<u8> {
     [&kept_prefix(node_id), &at_ms.to_be_bytes()[..]].concat()
 }
 
+fn pin_key(node_id: u64, at_ms: u64) -> Vec<u8> {
+    [PINNED_ANCHORS, &node_id.to_be_bytes(), &at_ms.to_be_bytes()].concat()
+}
+
 /// Keeps an anchor. A sequence below that of the anchor before it is kept too: a log that was begun anew is something
 /// to find, not to hide.
 pub(super) fn anchor(writer: &mut Writer<'_>, node_id: u64, sequence: u64, head: [u8; 32]) -> Applied {
@@ -39,6 +44,14 @@ pub(super) fn anchor(writer: &mut Writer<'_>, node_id: u64, sequence: u64, head:
     // Of all nodes: one that is away or gone brings no anchor itself.
     for (member, last) in newest_anchors(writer.view())? {
         thin(writer, member, last.at_ms, at_ms)?;
+    }
+    // A node's first anchor ends the log of its former id, and two that go back prove a loss. Thinning must keep both.
+    if before.is_none_or(|before| sequence < before.sequence)
+        && read_command_level(writer.view())? >= AUDIT_REVIEW_LEVEL
+    {
+        for pinned_ms in before.map(|before| before.at_ms).into_iter().chain([at_ms]) {
+            writer.set(Family::Rules, pin_key(node_id, pinned_ms), Some(codec::encode(&())))?;
+        }
     }
     let anchor = codec::encode(&Anchor { sequence, head, at_ms });
     writer.set(Family::Sys, newest, Some(anchor.clone()))?;
@@ -56,7 +69,9 @@ fn thin(writer: &mut Writer<'_>, node_id: u64, newest_ms: u64, now_ms: u64) -> R
     let followed = all.windows(2).filter(|pair| pair[0] / HOUR_MS == pair[1] / HOUR_MS).map(|pair| pair[0]);
     let beyond = now_ms.saturating_sub(limits::AUDIT_ANCHORS_KEPT_MS);
     for at_ms in followed.chain(between(writer, node_id, 0, beyond)?) {
-        writer.set(Family::Sys, kept_key(node_id, at_ms), None)?;
+        if writer.get(Family::Rules, &pin_key(node_id, at_ms))?.is_none() {
+            writer.set(Family::Sys, kept_key(node_id, at_ms), None)?;
+        }
     }
     if newest_ms < beyond {
         writer.set(Family::Sys, newest_key(node_id), None)?;
@@ -85,6 +100,17 @@ pub fn read_audit_anchors(view: &dyn View, node_id: u64) -> Result<Vec<Anchor>, 
         Ok(true)
     })?;
     Ok(anchors)
+}
+
+/// The oldest of [`read_audit_anchors`].
+#[doc(hidden)]
+pub fn read_first_audit_anchor(view: &dyn View, node_id: u64) -> Result<Option<Anchor>, ViewError> {
+    let mut first = None;
+    scan_prefix(view, Family::Sys, &kept_prefix(node_id), |_, value| {
+        first = Some(codec::decode(value)?);
+        Ok(false)
+    })?;
+    Ok(first)
 }
 
 /// The decision that audit records from before some time need not be kept.

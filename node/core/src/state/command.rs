@@ -238,6 +238,10 @@ pub enum Command {
     /// The lines of one import message. They share the caller, the run and the audit record, and each has its own answer.
     /// It has no request id.
     Group { commands: Vec<Command> },
+    /// Stores an encoded `pb::AcceptedAuditGap` under the hash of its gap. Feature version 5.
+    AcceptAuditGap { hash: [u8; 32], acceptance: Vec<u8> },
+    /// Stores the readable name of a verified officer. Feature version 5.
+    NameOfficer { verified_by: String, officer: String, name: String },
 }
 
 impl Command {

@@ -349,6 +349,13 @@ pub(super) const OFFICER_POLICY: &[u8] = b"officer policy";
 /// In `Rules`: the number of changes of those two; absent = 0.
 pub(super) const CALLERS_VERSION: &[u8] = b"version of callers";
 
+/// In `Rules`, before the hash of a gap: its `pb::AcceptedAuditGap`.
+pub(super) const ACCEPTED_AUDIT_GAPS: &[u8] = b"accepted audit gaps/";
+/// In `Rules`, before a node id and a time: that audit anchor is never thinned.
+pub(super) const PINNED_ANCHORS: &[u8] = b"pinned anchors/";
+/// In `Rules`, before an issuer, a zero byte and a subject: that officer's readable name.
+pub(super) const OFFICER_NAMES: &[u8] = b"officer names/";
+
 /// In `Rules`: the change limit; absent = none.
 pub(super) const CHANGE_LIMIT: &[u8] = b"change limit";
 /// In [`Family::Rules`], before the location of a directory store: its id.

@@ -59,6 +59,8 @@ pub const CALLERS_LEVEL: u32 = 5;
 pub const SITES_LEVEL: u32 = 5;
 /// The feature version that introduced prepared commands, groups, and one deduplication time key per entry.
 pub(super) const GROUPS_LEVEL: u32 = 5;
+/// The feature version that introduced accepted audit gaps, officers' names and pinned anchors.
+pub const AUDIT_REVIEW_LEVEL: u32 = 5;
 
 // No match here has a wildcard, so that a new command does not compile until it has a feature version.
 #[deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
@@ -145,6 +147,7 @@ impl Command {
             Self::PutCaller { .. } | Self::PutOfficerPolicy { .. } => CALLERS_LEVEL,
             Self::Site(_) => SITES_LEVEL,
             Self::Prepared { .. } | Self::Group { .. } => GROUPS_LEVEL,
+            Self::AcceptAuditGap { .. } | Self::NameOfficer { .. } => AUDIT_REVIEW_LEVEL,
             Self::DueFirst { .. } => DUE_FIRST_LEVEL,
             Self::PutClusterQuota { .. } | Self::ReserveQuota { .. } => CLUSTER_QUOTA_LEVEL,
         }

@@ -12,6 +12,8 @@ mod apply;
 pub mod approval;
 mod audit;
 #[doc(hidden)]
+pub mod audit_review;
+#[doc(hidden)]
 pub mod callers;
 pub mod catalogue;
 pub mod command;
@@ -57,7 +59,7 @@ mod writer;
 pub use alerts::read_version;
 pub(crate) use alerts::scan_versions;
 pub use apply::{Effects, apply};
-pub use audit::{Retirement, read_anchored_nodes, read_audit_anchors, read_retirement};
+pub use audit::{Retirement, read_anchored_nodes, read_audit_anchors, read_first_audit_anchor, read_retirement};
 pub use commands::{
     amend::PARENT_EXTENDED,
     attachments::{read_attachment, read_attachment_chunk},
@@ -80,9 +82,9 @@ pub use feed::{
 pub use hash_check::{Divergence, HashMark, read_divergence, read_hash_mark};
 pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser_in_force};
 pub use level::{
-    AGREEMENT_DUTIES_LEVEL, APPROVAL_LEVEL, CALLERS_LEVEL, CLUSTER_QUOTA_LEVEL, COMMAND_LEVEL, EXCHANGE_LEVEL,
-    OUTBOX_LEVEL, OWNERS_RECORD_LEVEL, RESTRICTIONS_LEVEL, REVERT_LEVEL, RUNS_LEVEL, SITES_LEVEL, SOURCE_GAPS_LEVEL,
-    SOURCE_RECORDS_LEVEL, read_command_level,
+    AGREEMENT_DUTIES_LEVEL, APPROVAL_LEVEL, AUDIT_REVIEW_LEVEL, CALLERS_LEVEL, CLUSTER_QUOTA_LEVEL, COMMAND_LEVEL,
+    EXCHANGE_LEVEL, OUTBOX_LEVEL, OWNERS_RECORD_LEVEL, RESTRICTIONS_LEVEL, REVERT_LEVEL, RUNS_LEVEL, SITES_LEVEL,
+    SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL, read_command_level,
 };
 pub use loss::{Loss, has_changed_after, read_loss};
 pub use meta::Meta;

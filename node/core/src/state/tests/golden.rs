@@ -142,6 +142,8 @@ fn commands() -> Vec<Command> {
             Command::Import { id, alert: vec![1, 2], line_hash: 3 },
         ),
         Command::Group { commands: vec![Command::Import { id, alert: vec![1, 2], line_hash: 3 }] },
+        Command::AcceptAuditGap { hash: [7; 32], acceptance: vec![1, 2] },
+        Command::NameOfficer { verified_by: text("v"), officer: text("a"), name: text("b") },
     ]
 }
 

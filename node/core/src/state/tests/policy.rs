@@ -237,6 +237,20 @@ fn anchors_are_thinned_though_their_node_is_away_or_gone() {
 }
 
 #[test]
+fn from_feature_version_5_a_first_anchor_and_two_that_go_back_are_kept() {
+    for (level, kept) in [(4, vec![30]), (5, vec![1, 9, 4, 30])] {
+        let mut store = Store::new();
+        store.run(Command::Enable { level }).unwrap();
+        for (sequence, minute) in [(1, 0), (2, 1), (9, 2), (4, 3), (10, 4), (20, 3 * 24 * 60), (30, 5 * 365 * 24 * 60)]
+        {
+            store.now_ms = START_MS + minute * 60_000;
+            store.run(Command::AnchorAudit { node_id: 3, sequence, head: [7; 32] }).unwrap();
+        }
+        assert_eq!(Vec::from_iter(read_audit_anchors(&store.view, 3).unwrap().iter().map(|it| it.sequence)), kept);
+    }
+}
+
+#[test]
 fn the_level_of_commands_rises_and_never_falls() {
     let mut store = Store::new();
     for (level, outcome, in_use) in [(2, Outcome::Changed, 2), (1, Outcome::Unchanged, 2), (3, Outcome::Changed, 3)] {

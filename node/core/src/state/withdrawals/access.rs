@@ -66,7 +66,9 @@ impl Command {
             Self::SetTime { .. } => Keeps("set time"),
             Self::NoteStore { .. } => Keeps("note backup store"),
             Self::RetireAudit { .. } => Keeps("retire audit records"),
+            Self::AcceptAuditGap { .. } => Keeps("accept an audit gap"),
             Self::Due
+            | Self::NameOfficer { .. }
             | Self::DueFirst { .. }
             | Self::Tick
             | Self::AcknowledgeFeed { .. }
