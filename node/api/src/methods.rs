@@ -7,10 +7,11 @@ use alert_core::pb::{
     self, access_service_server::AccessService, agreement_service_server::AgreementService,
     alert_service_server::AlertService, approval_service_server::ApprovalService,
     audit_lookup_service_server::AuditLookupService, audit_query_service_server::AuditQueryService,
-    audit_service_server::AuditService, caller_service_server::CallerService, change_service_server::ChangeService,
-    cluster_service_server::ClusterService, decision_service_server::DecisionService,
-    exchange_service_server::ExchangeService, feed_service_server::FeedService, follow_service_server::FollowService,
-    hit_service_server::HitService, inbox_service_server::InboxService, maintenance_service_server::MaintenanceService,
+    audit_review_service_server::AuditReviewService, audit_service_server::AuditService,
+    caller_service_server::CallerService, change_service_server::ChangeService, cluster_service_server::ClusterService,
+    decision_service_server::DecisionService, exchange_service_server::ExchangeService,
+    feed_service_server::FeedService, follow_service_server::FollowService, hit_service_server::HitService,
+    inbox_service_server::InboxService, maintenance_service_server::MaintenanceService,
     quota_service_server::QuotaService, recovery_service_server::RecoveryService,
     restriction_service_server::RestrictionService, revert_service_server::RevertService,
     rule_service_server::RuleService, sharing_service_server::SharingService, shutdown_service_server::ShutdownService,
@@ -63,6 +64,7 @@ const UNARY: &[Row] = handlers! { single:
     ApprovalService { draft_change get_rule put_rule }
     AuditLookupService { recognise subject_hits }
     AuditQueryService { find }
+    AuditReviewService { accept_gap describe }
     AuditService { who_saw what_did_ask verify anchors retire }
     CallerService {
         who_am_i list preview put get_officer_policy preview_officer_policy put_officer_policy list_expiries

@@ -1,6 +1,8 @@
 //! The marks beside a log whose disk was rolled back.
 
-use alert_core::{alert::time::from_ms, pb};
+use alert_core::pb;
+
+use crate::completeness::Gap;
 
 /// The node's other disks were rolled back, so the log may lack its end. It is never closed.
 pub const OPEN_ENDED: &str = "open-ended";
@@ -12,14 +14,5 @@ pub const NOT_COMPARED: &str = "not-compared";
 
 /// The gap for the mark [`ROLLED_BACK`] or [`NOT_COMPARED`]. With unreadable content, it has no end.
 pub fn rollback_gap(name: &str, content: &[u8]) -> pb::AuditGap {
-    let reason = match name {
-        NOT_COMPARED => "the node has not compared its log with its archive since it started",
-        _ => "its audit disk was rolled back, and lacks records that its archive has",
-    };
-    pb::AuditGap {
-        reason: reason.into(),
-        until: String::from_utf8_lossy(content).parse().ok().map(from_ms),
-        log_id: name.into(),
-        ..Default::default()
-    }
+    Gap::of_mark(name, content).into()
 }

@@ -1,37 +1,12 @@
 //! Which records a log lacks, and the deletion of retired files.
 
-use std::{io, ops::Range};
+use std::io;
 
-use alert_audit::{Filter, LogFile};
-use alert_core::{
-    alert::time::{field_ms, from_ms},
-    pb,
-};
+use alert_audit::{Filter, LogFile, completeness::Gap};
+use alert_core::alert::time::field_ms;
 
 use super::{SeamDisk, files::Beginnings, sealing::Sealing};
 use crate::seam::FileSystem;
-
-/// The records `sequences`, whose files are gone. They are from between the two times.
-pub(super) fn deleted(
-    log_id: &str,
-    sequences: Range<u64>,
-    after_ms: Option<u64>,
-    until_ms: Option<u64>,
-) -> Option<pb::AuditGap> {
-    (!sequences.is_empty()).then(|| pb::AuditGap {
-        reason: format!(
-            "the files with records {} to {} were deleted or moved to an archive",
-            sequences.start,
-            sequences.end - 1
-        ),
-        from: after_ms.map(from_ms),
-        until: until_ms.map(from_ms),
-        log_id: log_id.to_owned(),
-        first_sequence: sequences.start,
-        last_sequence: sequences.end - 1,
-        ..Default::default()
-    })
-}
 
 /// The first sequence and time of each file of a log, oldest first.
 pub(super) struct Starts(Vec<(u64, Option<u64>)>);
@@ -54,17 +29,16 @@ impl Starts {
     }
 
     /// The records of the file that is named after `first`, in a log that ends with record `head`.
-    pub fn unreadable(&self, log_id: String, first: u64, head: u64, error: &io::Error) -> pb::AuditGap {
+    pub fn unreadable(&self, log_id: String, first: u64, head: u64, error: &io::Error) -> Gap {
         let last = self.0.iter().find(|(next, _)| *next > first).map_or(head, |(next, _)| next - 1);
-        let reason = format!("the file that starts with record {first} cannot be read: {error}");
-        pb::AuditGap { reason, log_id, first_sequence: first, last_sequence: last, ..Default::default() }
+        Gap::unreadable_file(log_id, first, last, error)
     }
 
     /// The gap between the record with this sequence and time, which ends its file, and the next file. Sequence 0 stands
     /// for the start of the log.
-    pub fn gap_after(&self, log_id: &str, sequence: u64, at_ms: Option<u64>) -> Option<pb::AuditGap> {
+    pub fn gap_after(&self, log_id: &str, sequence: u64, at_ms: Option<u64>) -> Option<Gap> {
         let &(next, next_ms) = self.0.get(self.0.partition_point(|(first, _)| *first <= sequence))?;
-        deleted(log_id, sequence + 1..next, at_ms, next_ms)
+        Gap::deleted(log_id, sequence + 1..next, at_ms, next_ms)
     }
 }
 

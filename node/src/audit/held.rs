@@ -2,8 +2,8 @@
 
 use std::{io, path::Path, sync::Arc, time::Duration};
 
-use alert_audit::{LogFile, Members, NOT_COMPARED, OPEN_ENDED, ROLLED_BACK, rollback_gap};
-use alert_core::{alert::time::from_ms, audit::LOG_ID_FILE, pb};
+use alert_audit::{LogFile, Members, NOT_COMPARED, OPEN_ENDED, ROLLED_BACK, completeness::Gap};
+use alert_core::audit::LOG_ID_FILE;
 
 use super::{AuditOptions, SeamDisk, files, sealing::Sealing};
 use crate::{
@@ -124,15 +124,15 @@ impl Held {
     }
 
     /// The records that a rollback has removed, or may have. Blocks.
-    pub(super) fn rollback(&self, files: &dyn FileSystem) -> Option<pb::AuditGap> {
+    pub(super) fn rollback(&self, files: &dyn FileSystem) -> Option<Gap> {
         let comparison = *self.sealing.comparison.borrow();
         Some(self.own(match comparison {
             Comparison::Settled => {
                 let path = Some(self.sealing.path.join(ROLLED_BACK)).filter(|it| files.exists(it))?;
-                rollback_gap(ROLLED_BACK, &files.read(&path).unwrap_or_default())
+                Gap::of_mark(ROLLED_BACK, &files.read(&path).unwrap_or_default())
             }
-            Comparison::Unmarked { until_ms } => rollback_gap(ROLLED_BACK, until_ms.to_string().as_bytes()),
-            Comparison::Pending { since_ms } => rollback_gap(NOT_COMPARED, since_ms.to_string().as_bytes()),
+            Comparison::Unmarked { until_ms } => Gap::of_mark(ROLLED_BACK, until_ms.to_string().as_bytes()),
+            Comparison::Pending { since_ms } => Gap::of_mark(NOT_COMPARED, since_ms.to_string().as_bytes()),
         }))
     }
 
@@ -151,14 +151,13 @@ impl Held {
     }
 
     /// Names this log's former id in a gap, which ends when the log was set aside at the latest.
-    pub(super) fn own(&self, gap: pb::AuditGap) -> pb::AuditGap {
+    pub(super) fn own(&self, gap: Gap) -> Gap {
         let Some(former) = &self.former else { return gap };
-        let ended = self.sealing.path.file_name().and_then(|it| it.to_str()?.parse().ok()).map(from_ms);
-        pb::AuditGap { node_id: former.node_id, until: gap.until.or(ended), ..gap }
+        let ended_ms = self.sealing.path.file_name().and_then(|it| it.to_str()?.parse().ok());
+        Gap { node_id: former.node_id, until_ms: gap.until_ms.or(ended_ms), ..gap }
     }
 
-    pub(super) fn unreadable(&self, error: &io::Error) -> pb::AuditGap {
-        let reason = format!("the log that was set aside cannot be read: {error}");
-        self.own(pb::AuditGap { reason, log_id: self.log_id.clone(), ..Default::default() })
+    pub(super) fn unreadable(&self, error: &io::Error) -> Gap {
+        self.own(Gap::unreadable_log(&self.log_id, error))
     }
 }

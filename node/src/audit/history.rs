@@ -9,7 +9,8 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use alert_core::{alert::time::from_ms, audit::LOG_ID_FILE, pb};
+use alert_audit::completeness::Gap;
+use alert_core::audit::LOG_ID_FILE;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
@@ -96,17 +97,10 @@ impl History {
     }
 
     /// The periods in which the node wrote to another log.
-    pub fn gaps(&self) -> Vec<pb::AuditGap> {
+    pub fn gaps(&self) -> Vec<Gap> {
         let Known { periods, log_id } = &*self.known.lock();
         let ends = periods.iter().skip(1).map(|next| next.from_ms).chain([self.host.clock.wall_ms()]);
         let others = periods.iter().zip(ends).filter(|(period, _)| period.log_id != *log_id);
-        let gap = |(period, until_ms): (&Period, u64)| pb::AuditGap {
-            reason: "the node wrote to another audit directory".into(),
-            from: (period.from_ms > 0).then(|| from_ms(period.from_ms)),
-            until: Some(from_ms(until_ms)),
-            log_id: period.log_id.clone(),
-            ..Default::default()
-        };
-        others.map(gap).collect()
+        others.map(|(period, until_ms)| Gap::other_directory(&period.log_id, period.from_ms, until_ms)).collect()
     }
 }

@@ -259,7 +259,7 @@ impl AuditLog {
                 Err(error) => return Err(error),
             }
         }
-        let is_end = left.next().is_none();
+        let (is_end, missing) = (left.next().is_none(), missing.into_iter().map(|gap| log.own(gap).into()).collect());
         Ok(self.host.run(Lane::Read, move || AuditPage { missing, ..finder.finish(is_end) }).await)
     }
 
@@ -326,7 +326,7 @@ impl AuditBackend for AuditLog {
                 node: self.options.node_name.clone(),
                 from: first_ms.map(from_ms),
                 until: Some(from_ms(self.host.clock.wall_ms())),
-                missing,
+                missing: missing.into_iter().map(Into::into).collect(),
                 ..Default::default()
             })
         })
@@ -414,11 +414,11 @@ impl AuditBackend for AuditLog {
             for (number, log) in (0..).zip(&logs).skip(first) {
                 let page = match self.find_in(log, question.clone(), Page { from_ms, until_ms, after, limit }).await {
                     Err(error) if log.former.is_some() => {
-                        AuditPage { missing: vec![log.unreadable(&error)], ..Default::default() }
+                        AuditPage { missing: vec![log.unreadable(&error).into()], ..Default::default() }
                     }
                     page => page.map_err(unreadable)?,
                 };
-                missing.extend(page.missing.into_iter().map(|gap| log.own(gap)));
+                missing.extend(page.missing);
                 let next = match page.next {
                     Some(sequence) => Some(number << SEQUENCE_BITS | sequence),
                     None => log.former.is_some().then_some((number + 1) << SEQUENCE_BITS),

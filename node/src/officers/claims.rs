@@ -55,6 +55,15 @@ impl Claims<'_> {
             (Some(Preset::Okta), "uid") if !self.has("cid") && !self.has("uid") => "sub",
             (_, claim) => claim,
         };
+        self.valid_name(claim)
+    }
+
+    /// A name for people to read.
+    pub fn readable_name(&self) -> Option<&str> {
+        ["name", "preferred_username", "upn", "email"].into_iter().find_map(|claim| self.valid_name(claim))
+    }
+
+    fn valid_name(&self, claim: &str) -> Option<&str> {
         let name = self.text(claim).trim();
         ((1..=NAME_BYTES_MAX).contains(&name.len()) && bad_character(name, false).is_none()).then_some(name)
     }

@@ -129,3 +129,11 @@ fn a_rule_requires_exactly_its_scope_and_role() {
         assert_eq!(refusal("alerts", "duty"), Some(Refusal::Role("duty".into())), "{claims}");
     }
 }
+
+#[test]
+fn a_readable_name_is_the_first_valid_claim_unless_that_is_the_subject() {
+    let name = |claims: Value| Setup::default().verify(&claims).unwrap().readable_name;
+    assert_eq!(name(json!({"sub": "x7", "name": "Ann Example", "preferred_username": "ann"})), "Ann Example");
+    assert_eq!(name(json!({"sub": "x7", "name": "two\nlines", "preferred_username": "ann"})), "ann");
+    assert_eq!(name(json!({"sub": "ann", "preferred_username": "ann"})), "");
+}

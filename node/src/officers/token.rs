@@ -104,7 +104,8 @@ impl Keys {
             return Err(Refusal::Role(role.clone()));
         }
         let application = claims.application(self.has_public_subjects);
-        Ok(Verified { name, by: provider.namespace(), application, is_machine })
+        let readable_name = claims.readable_name().filter(|it| *it != name).unwrap_or_default().into();
+        Ok(Verified { name, by: provider.namespace(), application, is_machine, readable_name })
     }
 
     fn issuers(&self, provider: &ProviderSettings) -> Vec<String> {

@@ -67,7 +67,7 @@ impl Api {
 fn decode(method: &str, message: Bytes) -> ApiResult<Box<dyn AnyOperate>> {
     use pb::*;
 
-    use super::cluster_quota::ReserveQuota;
+    use super::{cluster_quota::ReserveQuota, officer_names::NameOfficer};
     macro_rules! any_of {
         ($($request:ident)*) => {
             $(if method == <$request as Operate>::OPERATION.method {
@@ -85,6 +85,7 @@ fn decode(method: &str, message: Bytes) -> ApiResult<Box<dyn AnyOperate>> {
         RevokeCertificateRequest PutClusterQuotaRequest CloseDecisionReviewRequest ReserveQuota
         ReportComparisonRequest UndoRequest PutChangeLimitRequest RevertRequest DraftChangeRequest
         PutApprovalRuleRequest PutCallerRequest PutOfficerPolicyRequest PutMaxAgeRequest DrainSiteRequest
+        AcceptAuditGapRequest NameOfficer
     }
     Err(ApiError::new(ErrorCode::Unimplemented, "this call cannot be forwarded"))
 }

@@ -9,6 +9,7 @@ pub(crate) mod extent;
 pub(super) mod forward;
 pub(super) mod frame;
 mod gaps;
+mod officer_names;
 mod older;
 pub(super) mod read;
 pub(super) mod redact;

@@ -32,6 +32,7 @@ use super::{
     cluster_quota::Reservations,
     erased::{AnyOperate, AnyReply, reply_of},
     frame::Frame,
+    officer_names::OfficerNames,
     refusals::Refusals,
 };
 use crate::{
@@ -123,6 +124,7 @@ struct Inner {
     links_to_sources: Links,
     admission: Admission,
     reservations: Reservations,
+    officer_names: OfficerNames,
     refusals: Refusals,
     gathering: Gathering,
     connections: Places,
@@ -157,6 +159,7 @@ impl Api {
             parts,
             caches: Caches::default(),
             reservations: Reservations::default(),
+            officer_names: OfficerNames::default(),
             refusals: Refusals::default(),
             gathering: Gathering::default(),
             maintenance: MaintenanceSlot::new(),
@@ -279,6 +282,10 @@ impl Api {
 
     pub(super) fn reservations(&self) -> &Reservations {
         &self.inner.reservations
+    }
+
+    pub(super) fn officer_names(&self) -> &OfficerNames {
+        &self.inner.officer_names
     }
 
     /// The connection slots, which the client port and the HTTP port share.

@@ -176,10 +176,12 @@ impl Call {
     ) -> ApiResult<Self> {
         let trace = Trace::call(operation.method, peer.caller.role.name(), parent);
         let access_revision = api.access().get().map_or(u64::MAX, |it| it.enforced_revision());
-        let checked = api.verify_officer(operation, &peer.caller, &mut officer, deadline).await.and_then(|name| {
-            if let Some(officer_ref) = name
+        let mut readable_name = String::new();
+        let checked = api.verify_officer(operation, &peer.caller, &mut officer, deadline).await.and_then(|names| {
+            if let Some((officer_ref, readable)) = names
                 && let Some(context) = message.take_context()
             {
+                readable_name = readable;
                 message.set_context(CallContext { officer_ref, ..context });
             }
             Self::check(operation, &peer.caller, message)
@@ -188,7 +190,10 @@ impl Call {
             trace.fail(error.code.row().name);
             api.refuse_entry(operation, &peer, &officer, message, error);
         })?;
-        Ok(Self { trace, officer, access_revision, ..Self::admitted(operation, peer, context, deadline, message) })
+        let call =
+            Self { trace, officer, access_revision, ..Self::admitted(operation, peer, context, deadline, message) };
+        api.note_officer_name(&call, readable_name);
+        Ok(call)
     }
 
     /// One step of a stream: the same caller and context, another deadline and question.

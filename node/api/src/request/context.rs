@@ -243,6 +243,8 @@ public_requests! {
     RecogniseAlertsRequest;
     SubjectHitsRequest;
     RetireAuditRequest;
+    AcceptAuditGapRequest;
+    DescribeAuditRequest;
     StatisticsRequest;
     BeginBackupRequest;
     AwaitBackupRequest |_asked| Self::default();

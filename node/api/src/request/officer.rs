@@ -29,6 +29,8 @@ pub struct Verified {
     /// The application that the name is specific to; empty if the officer has this name in all of them.
     pub application: String,
     pub is_machine: bool,
+    /// The token's name for people to read, which its holder may have chosen; empty if it has none.
+    pub readable_name: String,
 }
 
 /// The evidence for a call's officer. A node appends it to a request that it forwards. It is never decoded from a
@@ -77,14 +79,14 @@ impl Officer {
 }
 
 impl Api {
-    /// Returns the name that replaces the claimed one.
+    /// Returns the name that replaces the claimed one, and the readable name.
     pub(super) async fn verify_officer(
         &self,
         operation: &Operation,
         caller: &Caller,
         officer: &mut Officer,
         deadline: Deadline,
-    ) -> ApiResult<Option<String>> {
+    ) -> ApiResult<Option<(String, String)>> {
         let Some(policy) = self.officer_policy().get().filter(|_| !officer.is_verified()) else { return Ok(None) };
         let verified = policy.verify(caller, &officer.token).await?;
         if operation.is_one_of(&[&SUBMIT, &APPROVE]) && policy.guards_reviews() {
@@ -105,9 +107,9 @@ impl Api {
                 return refuse("the upgrade to feature version 4 is not finished");
             }
         }
-        Ok(verified.map(|Verified { name, by, application, .. }| {
+        Ok(verified.map(|Verified { name, by, application, readable_name, .. }| {
             *officer = Officer { token: String::new(), verified_by: by, application };
-            name
+            (name, readable_name)
         }))
     }
 

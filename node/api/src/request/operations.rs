@@ -187,6 +187,8 @@ operations! {
     SUBJECT_HITS = "AuditLookupService"/"SubjectHits", "list-subject-hits", LINEARIZABLE, SUBJECT_ACCESS;
     AUDIT_ANCHORS = "AuditService"/"Anchors", "audit-anchors", LINEARIZABLE, AUDITOR;
     RETIRE_AUDIT = "AuditService"/"Retire", "retire-audit", Kind::Write, POLICY;
+    ACCEPT_AUDIT_GAP = "AuditReviewService"/"AcceptGap", "accept-audit-gap", Kind::Write, AUDITOR;
+    DESCRIBE_AUDIT = "AuditReviewService"/"Describe", "describe-audit", LINEARIZABLE, LOG_READERS;
     STATISTICS = "StatisticsService"/"Report", "statistics", LINEARIZABLE, COUNTERS;
     BEGIN_BACKUP = "MaintenanceService"/"BeginBackup", "begin-backup", Kind::KeyedWrite, OPERATOR;
     AWAIT_BACKUP = "MaintenanceService"/"AwaitBackup", "await-backup", BOUNDED, OPERATOR;
@@ -228,6 +230,10 @@ operations! {
 pub static RESERVE_QUOTA: Operation =
     Operation { method: "ReserveQuota", name: "reserve-quota", kind: Kind::KeyedWrite, roles: PARTNER };
 
+/// Only nodes send it, on behalf of a verified officer.
+pub static NAME_OFFICER: Operation =
+    Operation { method: "NameOfficer", name: "name-officer", kind: Kind::KeyedWrite, roles: CALLERS };
+
 impl Operation {
     /// Refuses a caller whose role does not open this call.
     pub fn permit(&self, caller: &Caller) -> ApiResult<()> {
@@ -240,7 +246,7 @@ impl Operation {
             Role::Operator => {
                 "the operator role administers nodes and cannot read alerts; this call needs another role".into()
             }
-            Role::Auditor => "the auditor role can only read the audit log".into(),
+            Role::Auditor => "the auditor role can only read the audit log and accept its gaps".into(),
             Role::Policy => format!("the policy role manages agreements and rules; it may not call '{}'", self.name),
             Role::Partner => format!("partners may not call '{}'", self.name),
             role => format!("'{}' is not permitted for the role {}", self.name, role.name()),

@@ -1,6 +1,6 @@
 //! The audit service. It serves this node's audit log only, so auditors query every node.
 
-use alert_audit::Filter;
+use alert_audit::{Filter, completeness::Gap};
 use alert_core::{
     alert::{AlertId, Role, party, spelling, time::from_ms, validate::split_remote_id},
     audit::Chain,
@@ -106,11 +106,10 @@ impl Api {
         let next_page_token = next.map(|last| page.next(self, &last.to_be_bytes())).unwrap_or_default();
         // The answer depends on no state but the retirement and the members. An auditor's question is logged too.
         let here = self.reading_at(call, Level::Local).await?;
-        let mut coverage = self.audit_coverage(&*here.handle.view, missing, true).await?;
         for id in alert_id.parse().map_or(Ok(Vec::new()), |id| read_earlier_records(&*here.handle.view, id))? {
-            let reason = format!("the alert had the id {id} before; ask for that id too");
-            coverage.missing.push(pb::AuditGap { node_id: coverage.node_id, reason, ..Default::default() });
+            missing.push(Gap::earlier_id(id).into());
         }
+        let coverage = self.audit_coverage(&*here.handle.view, missing, true).await?;
         Ok(pb::AuditRecords {
             answer: Some(self.disclose(call, &here, Vec::new()).await?),
             records,

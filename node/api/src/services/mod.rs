@@ -4,6 +4,7 @@ pub(super) mod agreements;
 pub(super) mod alerts;
 pub(super) mod audit;
 mod audit_coverage;
+mod audit_review;
 pub(super) mod callers;
 mod changes;
 pub(super) mod cluster;

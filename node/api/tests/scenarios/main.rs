@@ -6,6 +6,7 @@ mod admission;
 mod agreements;
 mod approval;
 mod attachments;
+mod audit_review;
 mod calls;
 mod costs;
 mod exchange;

@@ -80,7 +80,7 @@ async fn each_role_opens_its_own_calls_and_is_told_so_otherwise() {
     for (role, sentence) in [
         (Role::Operator, "the operator role administers nodes and cannot read alerts; this call needs another role"),
         (Role::Node, "a node certificate is valid only on the Raft port; use a client certificate"),
-        (Role::Auditor, "the auditor role can only read the audit log"),
+        (Role::Auditor, "the auditor role can only read the audit log and accept its gaps"),
         (Role::Policy, "the policy role manages agreements and rules; it may not call 'get'"),
     ] {
         let (code, name, message) = refusal(world.alerts(caller(role, "x")).await.get(get()).await);

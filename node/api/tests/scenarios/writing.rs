@@ -368,6 +368,7 @@ async fn neither_a_machine_nor_a_name_from_another_application_is_a_second_offic
                 by: "issuer".into(),
                 application: application.into(),
                 is_machine: name == "machine",
+                ..Default::default()
             });
             Box::pin(async { Ok(verified) })
         }

@@ -80,7 +80,7 @@ pub(super) async fn call<M: Operate>(world: &World, caller: Caller, mut message:
     result.map(|reply| reply_of::<M>(reply.value)).map_err(|status: Status| detail_of(&status).unwrap().code)
 }
 
-async fn until(what: &str, is_so: impl AsyncFn() -> bool) {
+pub(super) async fn until(what: &str, is_so: impl AsyncFn() -> bool) {
     for _ in 0..600 {
         if is_so().await {
             return;

@@ -1,0 +1,104 @@
+//! Stores the readable name from an officer's token in the cluster, because audit records hold only the provider's
+//! subject. No call waits for this.
+
+use std::collections::HashSet;
+
+use alert_core::{
+    pb,
+    state::{
+        audit_review::read_officer_name,
+        command::{Command, Proposal},
+    },
+};
+use alert_runtime::{
+    backend::{Deadline, Level},
+    limits::CALL_DEADLINE_DEFAULT,
+};
+use parking_lot::Mutex;
+
+use super::unary::{Api, Operate};
+use crate::{
+    errors::ApiResult,
+    request::{
+        call::Call,
+        context::PublicRequest,
+        operations::{NAME_OFFICER, Operation},
+    },
+};
+
+const REMEMBERED_MAX: usize = 100_000;
+
+/// The hashes of the officers and names that are stored, or in flight.
+#[derive(Default)]
+pub(super) struct OfficerNames(Mutex<HashSet<blake3::Hash>>);
+
+impl Api {
+    /// If it fails, the officer's next call tries again.
+    pub(crate) fn note_officer_name(&self, call: &Call, name: String) {
+        // Groups have the same feature version as names.
+        if name.is_empty() || !self.store().has_groups() {
+            return;
+        }
+        let (peer, officer, context) = (call.peer.clone(), call.officer.clone(), &call.context.message);
+        let hash = blake3::hash([&*officer.verified_by, &context.officer_ref, &name].join("\0").as_bytes());
+        let mut known = self.officer_names().0.lock();
+        if known.len() >= REMEMBERED_MAX {
+            known.clear();
+        }
+        if !known.insert(hash) {
+            return;
+        }
+        let (api, mut request) = (self.clone(), NameOfficer { context: Some(context.clone()), name });
+        tokio::spawn(async move {
+            let store = async {
+                let mut call =
+                    Call::enter(&NAME_OFFICER, peer, Deadline::now() + CALL_DEADLINE_DEFAULT, &mut request).ok()?;
+                call.officer = officer;
+                let view = api.store().read(Level::Local, call.deadline).await.ok()?.view;
+                let stored = read_officer_name(&*view, &call.officer.verified_by, &call.context.message.officer_ref);
+                drop(view);
+                if stored.ok()?.as_ref() != Some(&request.name) {
+                    api.through_leader(&call, &request).await.ok()?;
+                }
+                Some(())
+            };
+            if store.await.is_none() {
+                api.officer_names().0.lock().remove(&hash);
+            }
+        });
+    }
+}
+
+/// A node's request to the leader. No port for callers serves it.
+#[derive(Clone, prost::Message)]
+pub(super) struct NameOfficer {
+    #[prost(message, optional, tag = "1")]
+    context: Option<pb::CallContext>,
+    #[prost(string, tag = "2")]
+    name: String,
+}
+
+impl PublicRequest for NameOfficer {
+    fn take_context(&mut self) -> Option<pb::CallContext> {
+        self.context.take()
+    }
+
+    fn set_context(&mut self, context: pb::CallContext) {
+        self.context = Some(context);
+    }
+}
+
+impl Operate for NameOfficer {
+    const OPERATION: &'static Operation = &NAME_OFFICER;
+    type Reply = ();
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<()> {
+        // It is no request of the officer's, so it gets no audit record.
+        call.begin_audit();
+        let (verified_by, officer) = (call.officer.verified_by.clone(), call.context.message.officer_ref.clone());
+        let command = Command::NameOfficer { verified_by, officer, name: self.name.clone() };
+        let proposal = Proposal { caller: None, request: None, rules_revision: 0, command };
+        api.store().propose(proposal, call.deadline).await??;
+        Ok(())
+    }
+}

@@ -1,0 +1,113 @@
+//! Accepts audit gaps, and describes the alerts and officers that audit records name.
+
+use alert_audit::completeness::Gap;
+use alert_core::{
+    alert::{AlertId, Partition, Role, StoredAlert, time::from_ms},
+    pb::{self, audit_review_service_server::AuditReviewService},
+    state::{
+        AUDIT_REVIEW_LEVEL,
+        audit_review::{read_accepted_gaps, read_officer_name},
+        command::Command,
+        family::Family,
+    },
+};
+use alert_runtime::backend::record_of;
+use prost::Message;
+
+use super::{exchange::require_level, service};
+use crate::{
+    admission::Class,
+    errors::{ApiError, ApiResult, ErrorCode},
+    pipeline::{
+        read::Reading,
+        unary::{Api, Operate},
+        worker::Gone,
+    },
+    request::{call::Call, operations, operations::Operation},
+};
+
+const DESCRIBED_MAX: usize = 1000;
+const GAP_BYTES_MAX: usize = 1024;
+
+service! {
+    AuditReviewService {
+        accept_gap(AcceptAuditGapRequest) -> AcceptAuditGapResponse;
+        describe(DescribeAuditRequest) -> AuditDescription;
+    }
+}
+
+impl Operate for pb::AcceptAuditGapRequest {
+    const OPERATION: &'static Operation = &operations::ACCEPT_AUDIT_GAP;
+    type Reply = pb::AcceptAuditGapResponse;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        require_level(&api.here(call).await?, AUDIT_REVIEW_LEVEL)?;
+        if self.gap.as_ref().is_none_or(|gap| gap.encoded_len() > GAP_BYTES_MAX) {
+            return Err(ApiError::field("gap", "INVALID", format!("give a gap of at most {GAP_BYTES_MAX} bytes")));
+        }
+        let pb::CallContext { officer_ref, justification, .. } = call.context.message.clone();
+        if justification.trim().is_empty() {
+            return Err(ApiError::field("context.justification", "REQUIRED", "say why the gap is accepted"));
+        }
+        let (gap, now_ms) = (Gap::from(self.gap.clone().unwrap_or_default()), api.host().clock.wall_ms());
+        gap.check_acceptable(now_ms)
+            .map_err(|why| ApiError::field("gap", "INVALID", format!("cannot be accepted: {why}")))?;
+        let pb::AuditRecord { at, caller, officer_verified_by, .. } =
+            record_of(api.audit_entry(call, Vec::new(), 0, tonic::Code::Ok), "");
+        let acceptance =
+            pb::AcceptedAuditGap { gap: self.gap.clone(), at, caller, officer_ref, officer_verified_by, justification };
+        let hash = *gap.hash().as_bytes();
+        let done =
+            api.propose(call, 0, Command::AcceptAuditGap { hash, acceptance: acceptance.encode_to_vec() }).await?;
+        let stored = read_accepted_gaps(&*api.applied_here(call).await?)?.into_iter().find(|it| it.0 == hash);
+        Ok(pb::AcceptAuditGapResponse {
+            answer: Some(api.written(call, &done).await?),
+            accepted: stored.map(|it| it.1),
+        })
+    }
+}
+
+impl Operate for pb::DescribeAuditRequest {
+    const OPERATION: &'static Operation = &operations::DESCRIBE_AUDIT;
+    type Reply = pb::AuditDescription;
+
+    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
+        for (field, count) in [("alert_ids", self.alert_ids.len()), ("officers", self.officers.len())] {
+            if count > 0 && call.caller().role != Role::Auditor {
+                return Err(ApiError::new(ErrorCode::NotPermitted, "only auditors may look up alerts and officers"));
+            } else if count > DESCRIBED_MAX {
+                return Err(ApiError::field(field, "TOO_MANY", format!("give at most {DESCRIBED_MAX}")));
+            }
+        }
+        let (reading, worker, asked) = (api.reading(call, self.read.as_ref()).await?, api.clone(), self.clone());
+        let work = move |state: &Reading, _: &Gone| {
+            let view = &*state.handle.view;
+            let name = |it: &pb::AuditOfficer| {
+                Ok(read_officer_name(view, &it.verified_by, &it.officer_ref)?.unwrap_or_default())
+            };
+            Ok(pb::AuditDescription {
+                answer: None,
+                alerts: asked.alert_ids.iter().map(|id| describe(&worker, state, id)).collect::<ApiResult<_>>()?,
+                officer_names: asked.officers.iter().map(name).collect::<ApiResult<_>>()?,
+                accepted_gaps: read_accepted_gaps(view)?.into_iter().map(|it| it.1).collect(),
+            })
+        };
+        let (reading, described) = api.work_on(call, Class::Batch, reading, work).await?;
+        Ok(pb::AuditDescription { answer: Some(api.disclose(call, &reading, Vec::new()).await?), ..described })
+    }
+}
+
+fn describe(api: &Api, reading: &Reading, id: &str) -> ApiResult<pb::DescribedAlert> {
+    let Ok(id) = id.parse::<AlertId>() else { return Ok(Default::default()) };
+    let Some(bytes) = reading.handle.view.get(Family::Alerts, id.as_bytes())? else { return Ok(Default::default()) };
+    let stored = StoredAlert::decode(&bytes).map_err(ApiError::internal)?;
+    let label = api.labels(reading).get(stored.header.label)?;
+    let is_open = label.partition == Partition::Open && label.handling.is_empty() && !label.blocked;
+    let alert = pb::Alert::decode(&stored.alert[..]).map_err(ApiError::internal)?;
+    let source = alert.core.and_then(|core| core.source).filter(|it| is_open && !it.reference.is_empty());
+    Ok(pb::DescribedAlert {
+        // A creation in the future shows that the replicated time was set back since.
+        created_at: Some(stored.header.created_at_ms).filter(|it| *it <= reading.handle.meta.time_ms).map(from_ms),
+        reference: source.map(|it| format!("{} {}", it.system, it.reference)).unwrap_or_default(),
+    })
+}
