@@ -83,6 +83,8 @@ json_messages!(
     WriteResponse,
     AuditCoverage,
     AuditGap,
+    AcceptedAuditGap,
+    AcceptAuditGapResponse,
     AuditRecord,
     AuditRecords,
     RetireAuditResponse,

@@ -8,7 +8,7 @@ use alert_client::{Pages, StreamExt, Timestamp, pb};
 use clap::Args;
 
 use super::audit::{
-    copy::Archives,
+    copy::{Archives, LogCopy},
     coverage::Coverage,
     nodes,
     scan::{Scan, Scans, Wanted},
@@ -97,7 +97,7 @@ async fn archived_page(app: &App, scan: &mut Scan, has_covert: bool) -> Result<O
 }
 
 /// Reads all logs side by side in time, so that memory does not grow with the time range.
-async fn usage(app: &App, arguments: &Report, coverage: &mut Coverage) -> Result<Usage, Failure> {
+async fn usage(app: &App, arguments: &Report, copies: &[LogCopy], coverage: &mut Coverage) -> Result<Usage, Failure> {
     let mut usage = Usage::default();
     let (agreement_id, from, until) = (arguments.id.clone(), arguments.from, arguments.until);
     let request = pb::AgreementUsageRequest { agreement_id, from, until, ..Default::default() };
@@ -110,7 +110,7 @@ async fn usage(app: &App, arguments: &Report, coverage: &mut Coverage) -> Result
             Err(error) => coverage.add_unreachable(&address, &Failure::from(error).message),
         }
     }
-    let (copies, mut agreement) = (arguments.archives.open(Some(app)).await?, pb::Agreement::default());
+    let mut agreement = pb::Agreement::default();
     if !copies.is_empty() {
         let all = app.client.agreements(Default::default()).await?.agreements;
         agreement = all
@@ -120,7 +120,7 @@ async fn usage(app: &App, arguments: &Report, coverage: &mut Coverage) -> Result
     }
     let caller = Some(pb::AuditCaller { country: agreement.partner, role: "partner".into(), ..Default::default() });
     let filter = Filter::new(pb::AuditFilter { agreement_id: agreement.id, caller, ..Default::default() });
-    let mut scans = Scans::new(&copies, Wanted::new(filter.expect("it has no id, number or name"), coverage));
+    let mut scans = Scans::new(copies, Wanted::new(filter.expect("it has no id, number or name"), coverage));
     loop {
         if logs.iter().all(|(reached_ms, _)| reached_ms.is_some()) {
             logs.extend(scans.due(coverage).into_iter().map(|scan| (Some(scan.from_ms), Log::Archive(Box::new(scan)))));
@@ -131,7 +131,7 @@ async fn usage(app: &App, arguments: &Report, coverage: &mut Coverage) -> Result
         let page = match &mut log {
             Log::Archive(scan) => archived_page(app, scan, agreement.covert).await?,
             Log::Node(address, pages) => match pages.next().await.transpose() {
-                Ok(page) => page.inspect(|page| coverage.add_node(app, page.coverage.clone())),
+                Ok(page) => page.inspect(|page| coverage.facts.add_node(page.coverage.clone())),
                 Err(error) => {
                     coverage.add_unreachable(address, &Failure::from(error).message);
                     None
@@ -152,8 +152,10 @@ pub async fn run(app: &App, arguments: Report) -> Result<Exit, Failure> {
     let (agreement_id, from, until) = (arguments.id.clone(), arguments.from, arguments.until);
     let request = pb::AgreementReportRequest { agreement_id, from, until, ..Default::default() };
     let report = app.client.agreement_report(request).await?;
-    let mut coverage = Coverage::between(&from, &until);
-    let [searches, candidates, records, refused] = usage(app, &arguments, &mut coverage).await?.sums;
+    let copies = arguments.archives.open(Some(app)).await?;
+    let mut coverage = Coverage::new(Some(app), &copies, &from, &until);
+    let [searches, candidates, records, refused] = usage(app, &arguments, &copies, &mut coverage).await?.sums;
+    coverage.add_review(app, None, None).await;
     let counts = [
         ("searches", "searches", searches),
         ("candidatesDisclosed", "candidates disclosed", candidates),
@@ -192,11 +194,11 @@ pub async fn run(app: &App, arguments: Report) -> Result<Exit, Failure> {
         if report.actions.is_empty() { counts } else { format!("{counts}\n\n{actions}") }
     })?;
 
-    if coverage.report(app.output) == Exit::Ok {
-        return Ok(Exit::Ok);
+    let exit = coverage.report(app.output);
+    if !coverage.assess().gaps.is_empty() {
+        say("Some audit records could not be read, so searches, disclosures and refusals are lower bounds.");
     }
-    say("Some audit records could not be read, so searches, disclosures and refusals are lower bounds.");
-    Ok(Exit::Partial)
+    Ok(exit)
 }
 
 #[cfg(test)]

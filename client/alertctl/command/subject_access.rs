@@ -11,7 +11,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use alert_audit::{Subject, Word};
+use alert_audit::{Subject, Word, completeness::GapKind};
 use alert_base::{
     audit::Question,
     time::{field_ms, iso_text},
@@ -115,11 +115,18 @@ pub async fn run(app: &App, asked: SubjectAccess) -> Result<Exit, Failure> {
     inquiry.add_searches().await?;
 
     let Inquiry { report, restricted, coverage, .. } = inquiry;
-    let is_complete = found.incomplete.is_empty() && coverage.gaps().is_empty() && !coverage.has_silent_node;
+    let assessment = coverage.assess();
+    let is_complete = found.incomplete.is_empty() && assessment.is_complete();
     let subject = json!({ "names": asked.name, "born": asked.born.map(|date| format!("{:04}-{:02}-{:02}", date.year(), date.month(), date.day())), "numbers": asked.number });
     let mut stated = json!({ "complete": is_complete, "incomplete": found.incomplete, "notSearched": NOT_SEARCHED });
     coverage.add_to(&mut stated);
-    for (path, Part { alerts, accesses, searches }) in paths.iter().zip([&report, &restricted]).rev() {
+    // An earlier id belongs to a restricted alert, and an acceptance has an auditor's name and words.
+    let open_gaps = assessment.gaps.iter().filter(|(gap, _)| gap.kind != GapKind::EarlierId);
+    let mut stated_openly = stated.clone();
+    stated_openly["missing"] = open_gaps.map(|(gap, _)| to_value(&pb::AuditGap::from(gap.clone()))).collect();
+    stated_openly.as_object_mut().map(|keys| keys.remove("accepted"));
+    let parts = [(&report, &stated_openly), (&restricted, &stated)];
+    for (path, (Part { alerts, accesses, searches }, stated)) in paths.iter().zip(parts).rev() {
         write(
             path,
             &json!({ "subject": subject, "alerts": alerts, "accesses": accesses, "searches": searches, "coverage": stated }),
@@ -151,8 +158,8 @@ pub async fn run(app: &App, asked: SubjectAccess) -> Result<Exit, Failure> {
         ));
     }
     found.incomplete.iter().for_each(|why| say(format_args!("MISSING: {why}")));
-    coverage.report(app.output);
-    Ok(if is_complete { Exit::Ok } else { Exit::Partial })
+    let exit = coverage.report(app.output);
+    Ok(if found.incomplete.is_empty() && !assessment.has_silent_node { exit } else { Exit::Partial })
 }
 
 fn write(path: &Path, value: &Value) -> Result<(), Failure> {
@@ -217,8 +224,13 @@ impl SubjectAccess {
 impl Inquiry<'_> {
     async fn find(&mut self, filter: pb::AuditFilter, mut visit: impl FnMut(pb::AuditRecord)) -> Result<(), Failure> {
         let request = pb::FindAuditRequest { filter: Some(filter), ..Default::default() };
-        let query =
-            Query { request, archives: self.copies.clone(), skipped: self.coverage.unreachable.clone(), receipt: None };
+        let query = Query {
+            request,
+            archives: self.copies.clone(),
+            skipped: self.coverage.unreachable.clone(),
+            receipt: None,
+            is_part: true,
+        };
         self.coverage.merge(
             query
                 .run(Some(self.app), |record| {

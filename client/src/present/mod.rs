@@ -14,6 +14,8 @@ mod words;
 
 use alert_proto::{Findings, OlderData, v1 as pb};
 
+#[doc(hidden)]
+pub use self::words::wrap;
 pub use self::{
     candidate::{candidate, candidate_sheet},
     details::summary,

@@ -131,7 +131,8 @@ pub(super) fn field(label: &str, text: &str, indent: usize) -> String {
     out
 }
 
-fn wrap(text: &str, width: usize) -> Vec<String> {
+/// Breaks the text into lines between words.
+pub fn wrap(text: &str, width: usize) -> Vec<String> {
     let mut lines = vec![String::new()];
     for word in text.split_whitespace() {
         let last = lines.last_mut().expect("there is always a line to write on");

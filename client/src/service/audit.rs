@@ -20,6 +20,10 @@ calls! {
     read audit_anchors(AuditAnchorsRequest) -> AuditAnchorsResponse;
     /// Says which of the alerts that audit records name the store knows.
     read recognise_alerts(RecogniseAlertsRequest) -> RecognisedAlerts;
+    /// Lists the accepted audit gaps, and describes the alerts and officers that audit records name.
+    read describe_audit(DescribeAuditRequest) -> AuditDescription;
+    /// Records that the records of an audit gap are lost for good. Needs the role "auditor", and a justification.
+    write accept_audit_gap(AcceptAuditGapRequest) -> AcceptAuditGapResponse;
     /// Lets every node delete audit files with only older records. Needs the role "policy".
     write retire_audit(RetireAuditRequest) -> RetireAuditResponse;
 }

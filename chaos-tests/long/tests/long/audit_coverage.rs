@@ -103,7 +103,7 @@ async fn deleted_files_are_missing_until_an_archive_has_them_or_they_are_retired
     move_away(file_of(&receipts[1])).unwrap();
     assert!(!audit(&desk, &["who-saw", &van], 5, "were deleted or moved").data.contains(&receipts[1]));
     (1..).map(file_name).take_while(|name| *name != file_of(&receipts[1])).for_each(|name| move_away(name).unwrap());
-    audit(&desk, &["verify"], 5, "MISSING: node 1 from its start to ").shows(&["INCOMPLETE"]);
+    audit(&desk, &["verify"], 5, "MISSING: node1 from its start to ").shows(&["INCOMPLETE"]);
     audit(&desk, &["verify", text(&directory)], 5, "").shows(&["INCOMPLETE"]);
     let answer = audit(&desk, &["asked", "--country", "GB", "--authority", "nca", "-o", "json"], 5, "").json();
     assert_eq!((&answer["covered"][0]["node"], &answer["missing"][0]["firstSequence"]), (&"node1".into(), &"1".into()));
@@ -168,7 +168,11 @@ async fn the_log_of_a_removed_node_is_missing_without_its_archive() {
     node.kill().unwrap();
     cluster.wait_same_state().await.unwrap();
 
-    assert!(!audit(&desk, &["who-saw", &van], 5, "MISSING: node 3").data.contains(&receipt));
+    assert!(
+        !audit(&desk, &["who-saw", &van], 5, "MISSING: the former node 3 from its start to now")
+            .data
+            .contains(&receipt)
+    );
     audit(&desk, &["verify"], 5, "removed from the cluster");
     let archive = node.config().unwrap().storage.audit_directory;
     audit(&desk, &["who-saw", &van, "--archive", text(&archive)], 5, "without a closing record");

@@ -94,7 +94,7 @@ async fn one_certificate_is_one_officer() {
     let put = ["put", "--draft", "alert.json", "--officer", "Zoë (PC 1)"];
     let id = desk.done("bureau", Form::Json, &put).value(Form::Json, "/alertId", "");
     let table = || Vec::from_iter(desk.run("auditor", &["audit", "who-saw", &id]).data.split_whitespace()).join(" ");
-    assert!(table().contains("OFFICER WHY"), "{}", table());
+    assert!(table().contains("OFFICER OPERATION"), "{}", table());
     let step = |step, claimed| desk.run("bureau", &[step, &id, "--officer", claimed]);
     assert!(step("submit", "a").talk.contains("does not verify this caller"));
     hand_to("officer-1");
@@ -104,7 +104,7 @@ async fn one_certificate_is_one_officer() {
     hand_to("officer-2");
     assert_eq!(step("approve", "a").code, 0);
     assert_eq!(reviews(&desk, &id), ["officer-1 certificate", "officer-2 certificate"]);
-    for shown in ["OFFICER VERIFIED BY WHY", "Zoë (PC 1) nobody", "officer-2 certificate"] {
+    for shown in ["OFFICER VERIFIED OPERATION", "Zoë (PC 1) no create", "officer-2, verified by certificate"] {
         assert!(table().contains(shown), "{}", table());
     }
     let request = ["subject-access", "--name", "Anna Maria Eriksson", "--born", "1974-08-12", "--to", "out"];

@@ -390,7 +390,7 @@ async fn audit(desk: &Desk<'_>, form: Form, traced: &Traced) {
     auditor(&["verify"]).shows(&["intact"]);
     auditor(&["who-saw", &traced.alert_ids[0]]).shows(&["search"]);
     let asked = ["asked", "--country", "GB", "--authority", "border-force"];
-    auditor(&asked).shows(&["search-desk", "query"]);
+    auditor(&asked).shows(&["search-desk", "umber"]);
     let of_nobody = desk.run("auditor", &[&["audit"][..], &asked, &["--by", "nobody"]].concat());
     assert!(of_nobody.code == 0 && !of_nobody.data.contains("search-desk"), "{of_nobody:?}");
     desk.refused("auditor", &["audit", "receipt", "node1-999999999-0123abcd"], 3, "no record has this receipt");

@@ -8,10 +8,13 @@ use std::{
     thread::{self, JoinHandle},
 };
 
-use alert_audit::{Disk, LogFile, NOT_COMPARED, ROLLED_BACK, RealDisk, rollback_gap};
+use alert_audit::{
+    Disk, LogFile, NOT_COMPARED, ROLLED_BACK, RealDisk,
+    completeness::{Archive, Gap, Place},
+};
 use alert_backup::{AuditReader, Identities, S3Options, Span, Store};
 use alert_base::audit::LOG_ID_FILE;
-use alert_client::pb;
+use alert_cluster_config::identity::first_id;
 use parking_lot::Mutex;
 
 use super::directory;
@@ -76,7 +79,7 @@ pub struct LogCopy {
     /// When that archive was begun.
     pub abandoned_ms: Option<u64>,
     /// What the marks in a directory say that it lacks, or may lack.
-    pub marked: Vec<pb::AuditGap>,
+    pub marked: Vec<Gap>,
     /// The store has another log of this node id.
     pub has_siblings: bool,
     /// Oldest first.
@@ -139,7 +142,7 @@ impl LogCopy {
             log_id,
             incarnation: identity["incarnation"].as_str().unwrap_or("").into(),
             is_fetched: path.join(FETCHED).exists(),
-            marked: marks.map(|it| pb::AuditGap { node_id, ..rollback_gap(it, &read(it)) }).collect(),
+            marked: marks.map(|it| Gap { node_id, ..Gap::of_mark(it, &read(it)) }).collect(),
             files,
             ..Self::default()
         })
@@ -192,6 +195,25 @@ impl LogCopy {
             return Err(Failure { exit: Exit::NotFound, message: format!("{location} holds no matching audit log") });
         }
         futures::future::try_join_all(copies).await.expect("reading does not panic").into_iter().collect()
+    }
+
+    /// What is known of it before any record is read.
+    pub fn unread(&self) -> Archive {
+        let in_directory = if self.is_fetched { Place::Fetched } else { Place::Directory };
+        Archive {
+            name: self.name.clone(),
+            place: if self.reader.is_some() { Place::Store } else { in_directory },
+            node_id: self.node_id,
+            log_id: self.log_id.clone(),
+            incarnation: self.incarnation.clone(),
+            node: format!("node {}", first_id(self.node_id)),
+            lineage: self.lineage.clone(),
+            is_abandoned: self.is_abandoned,
+            abandoned_ms: self.abandoned_ms,
+            has_siblings: self.has_siblings,
+            marks: self.marked.clone(),
+            ..Archive::default()
+        }
     }
 
     /// What the store's listing says of a closed file.

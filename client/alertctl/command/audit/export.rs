@@ -5,7 +5,7 @@
 
 use std::{collections::BTreeMap, fs::DirBuilder, os::unix::fs::DirBuilderExt};
 
-use alert_audit::LogFile;
+use alert_audit::{LogFile, completeness::Facts};
 use alert_backup::Store;
 use alert_base::{
     audit::{Anchor, Chain, End, Report, Verifier, called_at_ms, read_frame},
@@ -61,7 +61,8 @@ impl Export {
         {
             match async { self.export(&store, &copy?).await }.await {
                 Ok((log, at, added)) => {
-                    let is_complete = at.first_sequence == 1 || field_ms(&self.from) >= Some(at.first_ms);
+                    let (first, from_ms) = ((at.first_sequence, at.first_ms), field_ms(&self.from).unwrap_or(0));
+                    let is_complete = Facts::of_files(first, from_ms).assess().is_complete();
                     if !is_complete {
                         say(format_args!(
                             "MISSING: the export of {log} starts at record {}; use --from if the earlier ones were retired",

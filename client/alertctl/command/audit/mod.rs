@@ -1,6 +1,6 @@
 //! `alertctl audit`: verifies, queries and retires audit logs.
 
-mod archive;
+mod accept;
 #[cfg(feature = "parquet")]
 mod columns;
 pub mod copy;
@@ -8,11 +8,13 @@ pub mod coverage;
 mod directory;
 #[cfg(feature = "parquet")]
 mod export;
+pub mod names;
 pub mod nodes;
-pub mod print;
+mod print;
 pub mod query;
 pub mod scan;
 mod source;
+mod table;
 mod verify;
 
 use std::path::PathBuf;
@@ -98,6 +100,13 @@ enum Verb {
         terms: Terms,
         #[command(flatten)]
         scope: Scope,
+    },
+    /// Record that the records of a gap are lost for good, so that it no longer causes exit code 5.
+    Accept {
+        /// The gap's id, from an incomplete answer. Give the reason with --justification.
+        gap: String,
+        #[command(flatten)]
+        archives: Archives,
     },
     /// Verify archives, and export their new records as Parquet files, partitioned by day.
     Export(Export),
@@ -209,10 +218,10 @@ fn country(text: &str) -> Result<String, std::convert::Infallible> {
 /// Prints the matching records. Says so if none has the caller that was asked for, which may be mistyped.
 async fn find(app: Option<&App>, output: Output, filter: pb::AuditFilter, scope: &Scope) -> Result<Exit, Failure> {
     let pb::AuditCaller { country, authority, .. } = filter.caller.clone().unwrap_or_default();
+    let mut printer = Printer::new(output, filter.alert_id.clone());
     let request =
         pb::FindAuditRequest { filter: Some(filter), from: scope.from, until: scope.until, ..Default::default() };
-    let (query, mut printer) =
-        (Query { request, archives: scope.archives.open(app).await?, ..Query::default() }, Printer::new(output));
+    let query = Query { request, archives: scope.archives.open(app).await?, ..Query::default() };
     let (coverage, country) = (query.run(app, |record| printer.push(record)).await?, country.unwrap_or_default().code);
     if printer.is_empty() && !country.is_empty() && party::resolve(&country).is_none() {
         return Err(Failure::failed(format!("UNKNOWN_CODE: --country {}", party::unknown(&country))));
@@ -222,7 +231,7 @@ async fn find(app: Option<&App>, output: Output, filter: pb::AuditFilter, scope:
             if country.is_empty() { authority } else { format!("{} {authority}", crate::countries::named(&country)) };
         say(format_args!("No matching request by {caller}. Spell the authority as in its certificate."));
     }
-    printer.finish(&coverage)
+    printer.finish(app, &coverage).await
 }
 
 /// An empty id must not select every record.
@@ -261,10 +270,11 @@ pub async fn offline(audit: &Audit, output: &Output) -> Option<Result<Exit, Fail
 pub async fn run(app: &App, audit: Audit) -> Result<Exit, Failure> {
     match &audit.verb {
         Verb::Verify { scope, .. } => {
-            verify_nodes(app, &scope.archives.open(Some(app)).await?, Coverage::between(&scope.from, &scope.until))
-                .await
+            let copies = scope.archives.open(Some(app)).await?;
+            verify_nodes(app, &copies, Coverage::new(Some(app), &copies, &scope.from, &scope.until)).await
         }
         Verb::Anchors { node_id } => anchors(app, *node_id).await,
+        Verb::Accept { gap, archives } => accept::run(app, gap, archives).await,
         Verb::Retire { before } => retire(app, *before).await,
         Verb::WhoSaw { id, scope } => find(Some(app), app.output, of_alert(id), scope).await,
         Verb::Asked { terms, scope } => find(Some(app), app.output, terms.filter(), scope).await,
@@ -279,14 +289,21 @@ pub async fn run(app: &App, audit: Audit) -> Result<Exit, Failure> {
                 );
                 archives.clear();
             }
-            let (query, mut printer) =
-                (Query { receipt: Some(receipt.clone()), archives, ..Query::default() }, Printer::new(app.output));
+            let query = Query { receipt: Some(receipt.clone()), archives, ..Query::default() };
+            let mut printer = Printer::new(app.output, String::new());
             let coverage = query.run(Some(app), |record| printer.push(record)).await?;
-            match (printer.is_empty(), coverage.gaps().is_empty()) {
-                (true, true) => Err(Failure { exit: Exit::NotFound, message: "no record has this receipt".to_owned() }),
-                (true, false) => printer.finish(&coverage),
+            let (assessment, not_found) =
+                (coverage.assess(), |message: &str| Failure { exit: Exit::NotFound, message: message.into() });
+            if !printer.is_empty() {
                 // A receipt names one record, so nothing is missing.
-                (false, _) => printer.finish(&Coverage::default()),
+                printer.finish(Some(app), &Coverage::default()).await
+            } else if assessment.has_unaccepted_gap() {
+                printer.finish(Some(app), &coverage).await
+            } else if assessment.gaps.is_empty() {
+                Err(not_found("no record has this receipt"))
+            } else {
+                coverage.report(app.output);
+                Err(not_found("no surviving record has this receipt; it may be in an accepted gap"))
             }
         }
     }

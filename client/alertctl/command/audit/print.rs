@@ -1,29 +1,37 @@
 //! Prints the records of a query as they arrive.
 
-use alert_base::time::{field_ms, iso_text};
-use alert_client::{json, pb};
+use std::collections::BTreeSet;
+
+use alert_client::{json, pb, present::one_line};
 use serde_json::Value;
 
-use super::coverage::Coverage;
+use super::{
+    coverage::Coverage,
+    names::Names,
+    table::{self, DISCLOSURES_SHOWN_MAX, Summary},
+};
 use crate::{
+    App,
     exit::{Exit, Failure},
-    output::{Output, shortened, table},
+    output::Output,
 };
 
-/// Most characters of a request in a table.
-const ASKED_CHARACTERS_MAX: usize = 160;
-/// A longer answer is printed in parts: as several tables, or as one JSON document with a record on each line.
+/// A longer answer is printed in parts: as several tables with the summary last, or as one JSON document with a record
+/// on each line.
 const PART_RECORDS: usize = 2000;
 
 pub struct Printer {
     output: Output,
+    /// Empty unless the query is about one alert.
+    alert_id: String,
     part: Vec<pb::AuditRecord>,
+    summary: Summary,
     has_begun: bool,
 }
 
 impl Printer {
-    pub fn new(output: Output) -> Self {
-        Self { output, part: Vec::new(), has_begun: false }
+    pub fn new(output: Output, alert_id: String) -> Self {
+        Self { output, alert_id, part: Vec::new(), summary: Summary::default(), has_begun: false }
     }
 
     /// True before the first record.
@@ -35,6 +43,9 @@ impl Printer {
         if self.part.len() == PART_RECORDS {
             self.print_part(",")?;
         }
+        if !self.output.is_json() {
+            self.summary.add(&record);
+        }
         self.part.push(record);
         Ok(())
     }
@@ -43,26 +54,57 @@ impl Printer {
     fn print_part(&mut self, end: &str) -> Result<(), Failure> {
         let (part, has_begun) = (std::mem::take(&mut self.part), std::mem::replace(&mut self.has_begun, true));
         if !self.output.is_json() {
-            return self.output.text(&to_table(&part));
+            return self.output.text(&table::records(&part, &self.alert_id, &Names::default()));
         }
         let lines = Vec::from_iter(part.iter().map(|record| to_value(record).to_string())).join(",\n");
         self.output.text(&format!("{}{lines}{end}", if has_begun { "" } else { "{\"records\":[\n" }))
     }
 
-    /// Prints the rest, and then the coverage.
-    pub fn finish(mut self, coverage: &Coverage) -> Result<Exit, Failure> {
-        let mut value = json::to_value(&pb::AuditRecords::default());
-        if self.has_begun {
-            coverage.add_to(&mut value);
-            self.print_part(&format!("\n],\"covered\":{},\"missing\":{}}}", value["covered"], value["missing"]))?;
+    /// Prints the rest, and then the coverage. Without `app`, no names are looked up.
+    pub async fn finish(mut self, app: Option<&App>, coverage: &Coverage) -> Result<Exit, Failure> {
+        if !self.output.is_json() {
+            self.output.text(&self.text(app, coverage).await)?;
+        } else if self.has_begun {
+            let mut rest = Value::Null;
+            coverage.add_to(&mut rest);
+            self.print_part(&format!("\n],{}", &rest.to_string()[1..]))?;
         } else {
-            if self.output.is_json() && !self.is_empty() {
+            let mut value = json::to_value(&pb::AuditRecords::default());
+            if !self.is_empty() {
                 value["records"] = self.part.iter().map(to_value).collect();
             }
             coverage.add_to(&mut value);
-            self.output.value(&value, || to_table(&self.part))?;
+            self.output.value(&value, String::new)?;
         }
         Ok(coverage.report(self.output))
+    }
+
+    async fn text(&self, app: Option<&App>, coverage: &Coverage) -> String {
+        let disclosed = self.part.iter().flat_map(|record| record.disclosed.iter().take(DISCLOSURES_SHOWN_MAX));
+        let alert_ids = match self.alert_id.as_str() {
+            "" => disclosed.map(|it| it.alert_id.clone()).collect(),
+            id => BTreeSet::from([id.to_owned()]),
+        };
+        let officers = BTreeSet::from_iter(self.summary.officers());
+        let count = |count: usize, noun: &str| format!("{count} {noun}{}", if count == 1 { "" } else { "s" });
+        let found = format!("{} by {}", count(self.summary.requests(), "request"), count(officers.len(), "officer"));
+        let names = match app {
+            Some(app) => Names::look_up(app, None, alert_ids, officers).await,
+            None => Names::default(),
+        };
+        let subject = match (self.alert_id.as_str(), names.reference(&self.alert_id)) {
+            ("", _) => String::new(),
+            (id, None) => format!("Alert {id}\n"),
+            (id, Some(reference)) => format!("Alert {} ({id})\n", one_line(reference)),
+        };
+        let caution = if coverage.assess().gaps.is_empty() { "" } else { "; INCOMPLETE, see the gaps below" };
+        let headline = format!("{subject}{found}{caution}");
+        let (summary, rows) = (self.summary.table(&names), table::records(&self.part, &self.alert_id, &names));
+        match (self.is_empty(), self.has_begun) {
+            (true, _) => headline,
+            (false, false) => format!("{headline}\n\n{summary}\n\n{rows}"),
+            (false, true) => format!("{rows}\n\n{headline}\n\n{summary}"),
+        }
     }
 }
 
@@ -70,42 +112,4 @@ fn to_value(record: &pb::AuditRecord) -> Value {
     let mut value = json::to_value(record);
     value["question"] = json::asked(record).unwrap_or_default();
     value
-}
-
-fn to_table(records: &[pb::AuditRecord]) -> String {
-    let rows = records.iter().map(|record| {
-        let caller = record.caller.clone().unwrap_or_default();
-        let context = record.context.clone().unwrap_or_default();
-        [
-            field_ms(&record.at).map(iso_text).unwrap_or_default(),
-            record.receipt.clone(),
-            format!("{}/{}/{}", caller.country.unwrap_or_default().code, caller.authority, caller.system),
-            context.officer_ref,
-            [context.purpose.unwrap_or_default().value, context.justification].join(" ").trim_end().to_owned(),
-            record.operation.clone(),
-            record.outcome.clone(),
-            record.disclosed.len().to_string(),
-            record.attempts.len().to_string(),
-            json::asked(record)
-                .map(|question| shortened(&question.to_string(), ASKED_CHARACTERS_MAX))
-                .unwrap_or_default(),
-        ]
-    });
-    let head =
-        ["WHEN", "RECEIPT", "CALLER", "OFFICER", "WHY", "OPERATION", "OUTCOME", "DISCLOSED", "ATTEMPTS", "ASKED"];
-    if records.iter().all(|it| it.officer_verified_by.is_empty()) {
-        return table(head, rows);
-    }
-    let rows = rows.zip(records).map(|(row, record)| after_officer(row, verified_by(record)));
-    table(after_officer(head, "VERIFIED BY"), rows)
-}
-
-/// It needs a column of its own, because a claimed name could imitate a mark.
-pub fn verified_by(record: &pb::AuditRecord) -> String {
-    if record.officer_verified_by.is_empty() { "nobody" } else { &record.officer_verified_by }.into()
-}
-
-fn after_officer<T>(row: [T; 10], cell: T) -> [T; 11] {
-    let [when, receipt, caller, officer, why, operation, outcome, disclosed, attempts, asked] = row;
-    [when, receipt, caller, officer, cell, why, operation, outcome, disclosed, attempts, asked]
 }

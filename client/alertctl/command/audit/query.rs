@@ -31,6 +31,8 @@ pub struct Query {
     pub archives: Vec<LogCopy>,
     /// Nodes that an earlier query has already reported as missing.
     pub skipped: Vec<String>,
+    /// It is one of several queries with a common coverage, which the age of its alert does not narrow.
+    pub is_part: bool,
 }
 
 enum Log {
@@ -84,15 +86,20 @@ impl Query {
             is_empty = false;
             visit(record)
         };
-        let coverage = self.read(app, note).await?;
+        let mut coverage = self.read(app, note).await?;
+        if let Some(app) = app {
+            let alert_id = self.request.filter.as_ref().map(|it| it.alert_id.as_str());
+            let alert_id = alert_id.filter(|id| !self.is_part && !id.is_empty());
+            coverage.add_review(app, self.request.context.clone(), alert_id).await;
+        }
         // With a gap, the answer is already marked as incomplete, and the gap may hold a former source's records.
-        if is_empty && coverage.gaps().is_empty() {
+        if is_empty && !coverage.assess().has_unaccepted_gap() {
             source::check(self, app).await?;
         }
         Ok(coverage)
     }
 
-    /// [`Self::run`] without the check of an empty answer.
+    /// [`Self::run`] without the review of its gaps, and the check of an empty answer.
     pub(super) async fn read(
         &self,
         app: Option<&App>,
@@ -106,7 +113,8 @@ impl Query {
             Some(_) => Failure::failed(format!("REQUEST_INVALID: {field}: {why}")),
             None => Failure::usage(format!("{field}: {why}")),
         })?;
-        let (mut logs, mut unheard, mut coverage) = (Vec::new(), Vec::new(), Coverage::between(from, until));
+        let (mut logs, mut unheard, mut coverage) =
+            (Vec::new(), Vec::new(), Coverage::new(app, &self.archives, from, until));
         if let Some(app) = app {
             for (address, responded) in nodes::probe(app, &self.skipped).await? {
                 match responded {
@@ -122,7 +130,6 @@ impl Query {
             .and_then(Wanted::of_receipt)
             .unwrap_or_else(|| Wanted::new(filter.clone(), &coverage));
         let mut scans = Scans::new(&self.archives, wanted);
-        coverage.is_offline = app.is_none();
         // A rejected write no longer names the alert that its intent named, and older nodes know fewer terms.
         let mut pass_on =
             |records| merge_attempts(records).into_iter().filter(|it| filter.matches(it)).try_for_each(&mut visit);
@@ -143,7 +150,7 @@ impl Query {
                 (Log::Node { address, pages, is_basic }, Some(app)) => match pages.next().await {
                     None => None,
                     Some(Ok(page)) => {
-                        coverage.add_node(app, page.coverage);
+                        coverage.facts.add_node(page.coverage);
                         Some(page.records)
                     }
                     Some(Err(error)) if error.grpc == tonic::Code::Unimplemented && !*is_basic => {

@@ -2,12 +2,14 @@
 
 use std::{ops::Range, vec};
 
-use alert_audit::{Block, CLOSE, Disk, FileReader, Filter, Indexes, LogFile, Members, Selector};
+use alert_audit::{
+    Block, CLOSE, Disk, FileReader, Filter, Indexes, LogFile, Members, Selector,
+    completeness::{Archive, Run},
+};
 use alert_base::audit::{End, change_receipt_ms};
 use alert_client::pb;
 
 use super::{
-    archive::{Archive, Run},
     copy::{LogCopy, Source, failure},
     coverage::Coverage,
 };
@@ -30,7 +32,7 @@ pub struct Wanted {
 
 impl Wanted {
     pub fn new(filter: Filter, coverage: &Coverage) -> Self {
-        Self { filter, period_ms: coverage.period_ms(), receipt: None, sequence: None }
+        Self { filter, period_ms: coverage.facts.period_ms(), receipt: None, sequence: None }
     }
 
     /// `None` for a partner's receipt, which only a node can decrypt.
@@ -60,7 +62,7 @@ pub struct Scans {
     wanted: Wanted,
     /// Each with the files that were handed out; `None` once all are.
     copies: Vec<(LogCopy, Option<Vec<bool>>)>,
-    /// See [`Coverage::version`].
+    /// See `Facts::version`.
     version: Option<usize>,
 }
 
@@ -76,15 +78,19 @@ impl Scans {
     /// The scans that the gaps found so far call for. Call it once every node has sent a page or failed.
     pub fn due(&mut self, coverage: &Coverage) -> Vec<Scan> {
         let mut scans = Vec::new();
-        if self.version.replace(coverage.version()) == self.version {
+        if self.version.replace(coverage.facts.version()) == self.version {
             return scans;
         }
         for (copy, state) in &mut self.copies {
-            let (Some(taken), is_whole, mut files) = (state.as_mut(), coverage.needs_whole(copy), Vec::new()) else {
-                continue;
+            let (Some(taken), unread, mut files) = (state.as_mut(), copy.unread(), Vec::new()) else { continue };
+            let is_whole = coverage.facts.needs_whole(&unread);
+            let first = |place: usize| copy.files.get(place).and_then(|it| it.first_sequence()).unwrap_or(u64::MAX);
+            let is_needed = |place: usize| {
+                let first_ms = copy.span(&copy.files[place]).map_or(0, |it| it.min_ms);
+                coverage.facts.needs_file(&unread, first(place)..first(place + 1), first_ms)
             };
             for (place, is_taken) in taken.iter_mut().enumerate() {
-                if !*is_taken && (is_whole || coverage.needs_file(copy, place)) {
+                if !*is_taken && (is_whole || is_needed(place)) {
                     *is_taken = true;
                     files.push(copy.files[place].clone());
                 }
@@ -163,18 +169,10 @@ impl Scan {
             is_needed
         });
         // The very last may have no whole record.
-        let (last_files, mut named) = (files[files.len().saturating_sub(2)..].to_vec(), copy.clone());
-        named.files = Vec::new();
+        let last_files = files[files.len().saturating_sub(2)..].to_vec();
         Self {
             from_ms: files.first().and_then(|it| copy.span(it)).map_or(0, |it| it.min_ms),
-            archive: Archive {
-                copy: named,
-                node: format!("node {}", copy.node_id),
-                is_whole,
-                is_closed: false,
-                members: Members::default(),
-                runs: Vec::new(),
-            },
+            archive: Archive { is_whole, ..copy.unread() },
             skipped,
             receipt: wanted.receipt.clone(),
             selector: wanted.selector(),
@@ -198,7 +196,7 @@ impl Scan {
             match self.files.next() {
                 None => return Ok(None),
                 // Its records then count as missing.
-                Some(Err(damage)) if damage.exit == Exit::Failed && self.archive.copy.reader.is_some() => {
+                Some(Err(damage)) if damage.exit == Exit::Failed && self.archive.is_stored() => {
                     say(format_args!("warning: {damage}"));
                     self.archive.is_closed = false;
                 }
@@ -222,13 +220,13 @@ impl Scan {
         self.open = Some(next);
     }
 
-    pub fn copy(&self) -> &LogCopy {
-        &self.archive.copy
+    pub fn archive(&self) -> &Archive {
+        &self.archive
     }
 
     /// Call it after the last block.
     pub fn finish(mut self, coverage: &mut Coverage) {
         self.archive.insert(self.skipped);
-        coverage.add_archive(self.archive);
+        coverage.facts.add_archive(self.archive);
     }
 }

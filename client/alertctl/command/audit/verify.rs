@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use alert_audit::{LogFile, RealDisk};
+use alert_audit::{LogFile, RealDisk, completeness::Facts};
 use alert_base::{
     audit::{Anchor, End, Report, Verifier, first_sequence},
     time::{field_ms, iso_text},
@@ -21,8 +21,11 @@ use crate::{
     App,
     exit::{Exit, Failure},
     input, limits,
-    output::{Output, facts, table},
+    output::{Output, facts, shortened, table},
 };
+
+/// The part of a hash that a table shows.
+const HEAD_DIGITS: usize = 16;
 
 /// The anchors of one node out of a file.
 pub fn read_anchors(file: &Path, node_id: Option<u64>) -> Result<Vec<Anchor>, Failure> {
@@ -59,8 +62,8 @@ async fn verify_node(client: &AlertClient) -> Result<pb::VerifyAuditResponse, al
 
 /// Anchors name no log, so they are compared only if the store shows that their node had just one.
 async fn verify_archive(app: &App, scan: &mut Scan) -> Result<(), Failure> {
-    let (copy, mut anchors) = (scan.copy().clone(), Vec::new());
-    if copy.reader.is_some() && !copy.has_siblings && !copy.is_abandoned {
+    let (copy, mut anchors) = (scan.archive().clone(), Vec::new());
+    if copy.is_stored() && !copy.has_siblings && !copy.is_abandoned {
         anchors = app
             .client
             .audit_anchors(pb::AuditAnchorsRequest { node_id: copy.node_id, ..Default::default() })
@@ -91,7 +94,7 @@ pub async fn verify_nodes(app: &App, copies: &[LogCopy], mut coverage: Coverage)
             Err(error) => Err(error),
         };
         match &answer {
-            Ok(answer) => coverage.add_node(app, answer.coverage.clone()),
+            Ok(answer) => coverage.facts.add_node(answer.coverage.clone()),
             Err(error) => coverage.add_unreachable(&address, &error.message),
         }
         answers.push((address, answer));
@@ -107,9 +110,10 @@ pub async fn verify_nodes(app: &App, copies: &[LogCopy], mut coverage: Coverage)
         scan.finish(&mut coverage);
     }
     let is_damaged = answers.iter().any(|(_, answer)| answer.as_ref().is_ok_and(|answer| !answer.intact));
-    let gaps = coverage.gaps();
+    coverage.add_review(app, None, None).await;
+    let gaps = coverage.assess().gaps;
     let is_complete = |answer: &pb::VerifyAuditResponse| {
-        answer.coverage.as_ref().is_none_or(|node| gaps.iter().all(|gap| gap.node_id != node.node_id))
+        answer.coverage.as_ref().is_none_or(|node| gaps.iter().all(|(gap, _)| gap.node_id != node.node_id))
     };
     let values: Vec<_> = answers
         .iter()
@@ -123,11 +127,11 @@ pub async fn verify_nodes(app: &App, copies: &[LogCopy], mut coverage: Coverage)
             Ok(answer) => {
                 let state = state(answer.intact, is_complete(answer));
                 [
-                    address.clone(),
+                    answer.coverage.as_ref().map_or(address, |it| &it.node).clone(),
                     state.to_owned(),
                     answer.records.to_string(),
                     answer.anchored_until.as_ref().map(present::time).unwrap_or_default(),
-                    HEXLOWER.encode(&answer.head_hash),
+                    shortened(&HEXLOWER.encode(&answer.head_hash), HEAD_DIGITS),
                     answer.first_fault.clone(),
                 ]
             }
@@ -186,7 +190,7 @@ pub fn verify_files(
         verifier.file(&path.display().to_string(), &bytes, end);
     }
     let report = verifier.finish();
-    let is_complete = report.first.is_some_and(|(sequence, at_ms)| sequence == 1 || at_ms <= from_ms);
+    let is_complete = report.first.is_some_and(|first| Facts::of_files(first, from_ms).assess().is_complete());
     tell(&report, files.len(), is_complete, output)?;
     Ok(match (report.faults.is_empty(), is_complete) {
         (false, _) => Exit::Failed,

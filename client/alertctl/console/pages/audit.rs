@@ -1,8 +1,7 @@
 //! An auditor's queries of the logs of all nodes.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 
-use alert_base::time::{field_ms, iso_text};
 use alert_client::{json, pb};
 use jiff::Timestamp;
 use maud::{Markup, html};
@@ -10,7 +9,11 @@ use uuid::Uuid;
 
 use crate::{
     arguments,
-    command::audit::query::Query,
+    command::audit::{
+        coverage::Explained,
+        names::{Names, Officer},
+        query::Query,
+    },
     console::{
         Console,
         form::Form,
@@ -102,7 +105,7 @@ impl Kind {
             until,
             ..Default::default()
         };
-        Query { request, receipt, archives: Vec::new(), skipped: Vec::new() }
+        Query { request, receipt, ..Query::default() }
     }
 }
 
@@ -123,8 +126,21 @@ pub async fn submit(kind: Kind, console: &Console<'_>, mut form: Form) -> Page {
         Err(failure) => return kind.page(console, &form, panel::failure(FAILED, failure)),
     };
     let alert_id = query.request.filter.unwrap_or_default().alert_id;
-    let mut gaps = Vec::from_iter(coverage.gaps().iter().map(gap));
-    if coverage.has_silent_node {
+    let (assessment, mut gaps, mut accepted) = (coverage.assess(), Vec::new(), Vec::new());
+    for (gap, acceptance) in &assessment.gaps {
+        let Explained { is_accepted, extent, reason, sequel } = coverage.explain(gap, acceptance.as_ref());
+        match is_accepted {
+            true => accepted.push(format!("{extent}: {reason}. {sequel}")),
+            false => gaps.push(format!("{extent}: {reason}")),
+        }
+    }
+    let alert_ids = match alert_id.as_str() {
+        "" => records.iter().flat_map(|it| &it.disclosed).map(|it| it.alert_id.clone()).collect(),
+        id => BTreeSet::from([id.to_owned()]),
+    };
+    let officers = records.iter().map(Officer::of).collect();
+    let names = Names::look_up(console.app, query.request.context, alert_ids, officers).await;
+    if assessment.has_silent_node {
         gaps.push("nodes of release 0.1.0 do not report missing records".to_owned());
     }
     if total > ROWS_MAX {
@@ -137,20 +153,23 @@ pub async fn submit(kind: Kind, console: &Console<'_>, mut form: Form) -> Page {
     });
     let mut head = vec!["When", "Caller", "Officer", "Reason", "Operation", "Disclosed", "Receipt"];
     head.extend(records.iter().any(|it| !it.officer_verified_by.is_empty()).then_some("Officer verified by"));
-    let rows = html! { @for record in &records { tr { (cells(&row(record, &alert_id)[..head.len()])) } } };
+    let rows = html! { @for record in &records { tr { (cells(&row(record, &alert_id, &names)[..head.len()])) } } };
     let (tone, headline) = match kind {
         Kind::WhoSaw => (Tone::Found, format!("{} found", count(total, "disclosure"))),
         Kind::Requests => (Tone::Found, format!("{} found", count(total, "request"))),
         Kind::Receipt if total > 0 => {
             gaps.clear();
+            accepted.clear();
             (Tone::Found, "The receipt matches its record".into())
         }
-        Kind::Receipt if gaps.is_empty() => (Tone::Failed, "No record has this receipt".into()),
+        Kind::Receipt if gaps.is_empty() && accepted.is_empty() => (Tone::Failed, "No record has this receipt".into()),
         Kind::Receipt => (Tone::Caution, "The receipt could not be checked".into()),
     };
     let results = html! {
         @if !gaps.is_empty() { (panel(Tone::Caution, "The answer is incomplete", list(&gaps))) }
+        @if !accepted.is_empty() { (panel(Tone::Caution, "Lost records, accepted by an auditor", list(&accepted))) }
         (panel(tone, &headline, html! {
+            @if let Some(reference) = names.reference(&alert_id) { p { "Alert: " (reference) } }
             p { "Logs searched:" } (list(covered))
         }))
         @if !records.is_empty() { div.audit { (table("Records, newest first", &head, rows)) } }
@@ -159,26 +178,16 @@ pub async fn submit(kind: Kind, console: &Console<'_>, mut form: Form) -> Page {
     kind.page(console, &form, results)
 }
 
-fn gap(gap: &pb::AuditGap) -> String {
-    let time = |time, unknown: &str| field_ms(time).map_or(unknown.to_owned(), iso_text);
-    match gap.node_id {
-        0 => gap.reason.clone(),
-        id => format!(
-            "node {id} from {} to {}: {}",
-            time(&gap.from, "its start"),
-            time(&gap.until, "its end"),
-            gap.reason
-        ),
-    }
-}
-
-fn row(record: &pb::AuditRecord, alert_id: &str) -> [String; 8] {
+fn row(record: &pb::AuditRecord, alert_id: &str, names: &Names) -> [String; 8] {
     let (caller, context) = (record.caller.clone().unwrap_or_default(), record.context.clone().unwrap_or_default());
     let at = record.at.and_then(|at| Timestamp::from_second(at.seconds).ok());
     let disclosed =
         record.disclosed.iter().filter(|it| alert_id.is_empty() || it.alert_id.eq_ignore_ascii_case(alert_id));
     let disclosed = disclosed.map(|it| match alert_id {
-        "" => format!("{} {}, version {}", it.what, it.alert_id, it.version),
+        "" => match names.reference(&it.alert_id) {
+            Some(reference) => format!("{} {reference} ({}), version {}", it.what, it.alert_id, it.version),
+            None => format!("{} {}, version {}", it.what, it.alert_id, it.version),
+        },
         _ => format!("{}, version {}", it.what, it.version),
     });
     let mut operation = vec![record.operation.clone()];
@@ -191,11 +200,14 @@ fn row(record: &pb::AuditRecord, alert_id: &str) -> [String; 8] {
     [
         at.map(|at| at.strftime("%Y-%m-%d %H:%M:%S UTC").to_string()).unwrap_or_default(),
         format!("{} {} {}", caller.country.unwrap_or_default().code, caller.authority, caller.system),
-        context.officer_ref,
+        match names.officer(&Officer::of(record)) {
+            Some(name) => format!("{name} ({})", context.officer_ref),
+            None => context.officer_ref,
+        },
         Vec::from_iter(reason.into_iter().filter(|part| !part.is_empty())).join("; "),
         shortened(&operation.join(" "), CELL_CHARACTERS_MAX),
         shortened(&Vec::from_iter(disclosed).join("; "), CELL_CHARACTERS_MAX),
         record.receipt.clone(),
-        crate::command::audit::print::verified_by(record),
+        if record.officer_verified_by.is_empty() { "nobody" } else { &record.officer_verified_by }.into(),
     ]
 }

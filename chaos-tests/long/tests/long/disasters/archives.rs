@@ -202,11 +202,37 @@ async fn a_kept_log_is_complete_after_a_rejoin_and_a_lost_one_is_open_ended() {
     );
     assert_eq!(site.with_archive("policy", &report).json()["searches"], 1);
 
+    // The gap ends when the node is back, so a later alert is not in doubt.
+    let who_saw = |id: &str| desk.run("auditor", &["audit", "who-saw", id]);
+    until("the end of the gap", async || who_saw(&id).talk.contains("an auditor can")).await;
+    let later = site.put(2).await;
+    assert_eq!(who_saw(&later).code, 0);
+    let doubted = site.with_archive("auditor", &["audit", "who-saw", &id]);
+    assert!(doubted.talk.contains("MISSING: an earlier log of node3") && !doubted.talk.contains("--store"));
+    let missing = doubted.json()["missing"].take();
+
+    // Its acceptance covers only what was shown: not the records that the archive has.
+    let accept = ["audit", "accept", &doubted.talk.split("accept").last().unwrap().trim_start()[..8], "--yes"];
+    let accept = [&accept[..], &["--justification", "incident 7"]].concat();
+    assert_eq!(desk.run("auditor", &accept).code, 3);
+    assert_eq!(site.with_archive("auditor", &accept).code, 0);
+    let accepted = site.with_archive("auditor", &["audit", "who-saw", &id]);
+    assert!(accepted.code == 0 && accepted.talk.contains("ACCEPTED GAP: an earlier log of node3"), "{accepted:?}");
+    assert_eq!(accepted.json()["accepted"][0]["justification"], "incident 7");
+    assert_eq!((site.with_archive("policy", &report).code, who_saw(&id).code), (0, 5));
+    let subject =
+        site.with_archive("subject-access", &["subject-access", "--number", "X1234567", "--to", &site.path("out")]);
+    assert_eq!((subject.code, &subject.json()["coverage"]["complete"]), (0, &false.into()));
+    let has_reason =
+        crate::subject_access::files(&desk, &site.path("out")).map(|it| it.to_string().contains("incident 7"));
+    assert_eq!(has_reason, [false, true]);
+
     // A node that is removed and then stopped closes its log.
     site.cluster.client("operator").unwrap().with_deadline(LIMIT).admin().remove(2).await.unwrap();
     until_not_ready(&site.node(2), "was removed").await;
     site.node(2).terminate(LIMIT).await.unwrap();
-    assert_eq!(site.with_archive("auditor", &["audit", "who-saw", &id]).json()["missing"], missing);
+    let answer = site.with_archive("auditor", &["audit", "who-saw", &id]);
+    assert_eq!((answer.code, &answer.json()["missing"]), (0, &missing));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

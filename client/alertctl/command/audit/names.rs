@@ -1,0 +1,72 @@
+//! The references of alerts and the readable names of officers, which audit records do not hold.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use alert_client::pb;
+
+use crate::{App, command::exchange::if_supported, output::say};
+
+/// The most alerts, and the most officers, that one call describes.
+const NAMES_MAX: usize = 1000;
+
+/// An officer as audit records name one. Without `verified_by`, the name is only the caller's claim.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Officer {
+    pub officer_ref: String,
+    pub verified_by: String,
+}
+
+impl Officer {
+    pub fn of(record: &pb::AuditRecord) -> Self {
+        let officer_ref = record.context.as_ref().map(|it| it.officer_ref.clone()).unwrap_or_default();
+        Self { officer_ref, verified_by: record.officer_verified_by.clone() }
+    }
+}
+
+#[derive(Default)]
+pub struct Names {
+    references: BTreeMap<String, String>,
+    officers: BTreeMap<Officer, String>,
+}
+
+/// Reads the node's own state, so that it needs no quorum. The description is empty if the call fails.
+pub async fn describe(app: &App, request: pb::DescribeAuditRequest) -> pb::AuditDescription {
+    let read = Some(pb::ReadOptions { level: pb::ReadLevel::Local.into(), ..Default::default() });
+    if_supported(app.client.describe_audit(pb::DescribeAuditRequest { read, ..request }).await).unwrap_or_else(
+        |error| {
+            say(format_args!("warning: failed to look up names and accepted gaps: {error}"));
+            Default::default()
+        },
+    )
+}
+
+impl Names {
+    pub async fn look_up(
+        app: &App,
+        context: Option<pb::CallContext>,
+        alert_ids: BTreeSet<String>,
+        officers: BTreeSet<Officer>,
+    ) -> Self {
+        let alert_ids = Vec::from_iter(alert_ids.into_iter().take(NAMES_MAX));
+        let verified = Vec::from_iter(officers.into_iter().filter(|it| !it.verified_by.is_empty()).take(NAMES_MAX));
+        if alert_ids.is_empty() && verified.is_empty() {
+            return Self::default();
+        }
+        let to_wire = |Officer { officer_ref, verified_by }| pb::AuditOfficer { officer_ref, verified_by };
+        let officers = verified.iter().cloned().map(to_wire).collect();
+        let request = pb::DescribeAuditRequest { context, read: None, alert_ids: alert_ids.clone(), officers };
+        let found = describe(app, request).await;
+        Self {
+            references: alert_ids.into_iter().zip(found.alerts.into_iter().map(|it| it.reference)).collect(),
+            officers: verified.into_iter().zip(found.officer_names).collect(),
+        }
+    }
+
+    pub fn reference(&self, alert_id: &str) -> Option<&str> {
+        self.references.get(alert_id).map(String::as_str).filter(|it| !it.is_empty())
+    }
+
+    pub fn officer(&self, officer: &Officer) -> Option<&str> {
+        self.officers.get(officer).map(String::as_str).filter(|it| !it.is_empty())
+    }
+}
