@@ -164,6 +164,14 @@ impl Proposer {
         self.latency.lock().current()
     }
 
+    /// For how long the oldest write that is queued or in flight has waited, even if its caller has given up.
+    #[doc(hidden)]
+    pub fn longest_wait(&self) -> Duration {
+        let queued = self.queue.lock().expect("held for this line only").waiting.front().map(|it| it.since);
+        let proposed = self.latency.lock().oldest_start();
+        queued.into_iter().chain(proposed).min().map_or(Duration::ZERO, |since| since.elapsed())
+    }
+
     /// A backlog of expiries would slow any leader, so it counts less towards [`Self::latency`].
     #[doc(hidden)]
     pub fn note_backlog(&self) {

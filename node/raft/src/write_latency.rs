@@ -41,6 +41,11 @@ impl WriteLatency {
         self.oldest().max(last.map_or(Duration::ZERO, |(_, latency)| latency))
     }
 
+    /// When the oldest entry in flight was proposed.
+    pub fn oldest_start(&self) -> Option<Instant> {
+        self.in_flight.front().map(|(at, _)| *at)
+    }
+
     fn oldest(&self) -> Duration {
         let mut allowance = ALLOWANCE_PER_BYTE * self.in_flight.iter().map(|(_, bytes)| bytes).sum();
         if self.backlog_seen.is_some_and(|at| at.elapsed() < BACKLOG_COUNTS_FOR) {

@@ -6,6 +6,7 @@ mod disks;
 pub(crate) mod expiries;
 pub mod home;
 mod machine;
+mod members;
 mod node;
 pub(crate) mod quotas;
 mod set_aside;

@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, time::Duration};
 use alert_core::pb;
 use metrics::{counter, gauge};
 
-use super::sources::SourceGauges;
+use super::{members::MemberGauges, sources::SourceGauges};
 use crate::{
     backend::{AdminBackend, Leadership, Store},
     cluster::Admin,
@@ -21,6 +21,7 @@ const INTERVAL: Duration = Duration::from_millis(200);
 pub struct NodeGauges {
     checks: BTreeSet<String>,
     members: BTreeSet<String>,
+    links: MemberGauges,
     sources: SourceGauges,
 }
 
@@ -34,6 +35,7 @@ impl Duty<Admin> for NodeGauges {
             gauge!(metric::TASK_SUCCESS_AGE, "task" => task).set(at.elapsed());
         }
         look(admin, &mut self.members);
+        self.links.update(admin);
         self.sources.update(node);
         export_checks(health, &mut self.checks);
         Some(INTERVAL)
@@ -73,6 +75,8 @@ fn look(admin: &Admin, members: &mut BTreeSet<String>) {
     gauge!(metric::APPLIED_INDEX).set(applied.index as f64);
     gauge!(metric::REVISION).set(applied.revision as f64);
     gauge!(metric::STATE_AGE).set(node.state_age().map_or(f64::INFINITY, |age| age.as_secs_f64()));
+    // A deposed leader that is cut off keeps its last writes, while the others commit without it.
+    gauge!(metric::COMMIT_WAIT).set(if node.is_serving() { node.proposer().longest_wait() } else { Duration::ZERO });
     let lags = node.member_lags();
     // Who is no member any more lacks nothing.
     let names = lags.iter().map(|(name, _)| name.clone()).collect();

@@ -45,6 +45,7 @@ use crate::{
         deadline, observe,
         officer::{Officer, OfficerPolicy},
         operations::{Kind, Operation, RESERVE_QUOTA},
+        outcome::SearchOutcomes,
     },
     services::{callers::AccessBackend, multiplex::Gathering},
     tokens::TokenSealer,
@@ -126,6 +127,7 @@ struct Inner {
     reservations: Reservations,
     officer_names: OfficerNames,
     refusals: Refusals,
+    searches: SearchOutcomes,
     gathering: Gathering,
     connections: Places,
     stopping: CancellationToken,
@@ -161,6 +163,7 @@ impl Api {
             reservations: Reservations::default(),
             officer_names: OfficerNames::default(),
             refusals: Refusals::default(),
+            searches: SearchOutcomes::new(),
             gathering: Gathering::default(),
             maintenance: MaintenanceSlot::new(),
             officer_policy: OnceLock::new(),
@@ -276,6 +279,10 @@ impl Api {
         &self.inner.refusals
     }
 
+    pub(crate) fn searches(&self) -> &SearchOutcomes {
+        &self.inner.searches
+    }
+
     pub(crate) fn gathering(&self) -> &Gathering {
         &self.inner.gathering
     }
@@ -377,6 +384,7 @@ impl Api {
                 }
             };
             let value = change.end(result).await?;
+            self.searches().answered(&call, &*value);
             Ok(Expiring { value, fresh_until: call.fresh_until.get().copied(), gaps: call.gaps() })
         }
         .instrument(span)
@@ -420,6 +428,7 @@ impl Api {
             error.faults.extend(call.gaps().iter().map(Gap::to_fault));
         }
         observe::refused(call.operation, &error);
+        self.searches().refused(call.operation, call.caller(), &error, call.counts_as);
         call.trace.fail(error.code.row().name);
         if matches!(error.code, ErrorCode::Overloaded | ErrorCode::QuotaExceeded) {
             let asked = || call.asked_for_audit.as_ref().unwrap_or(&call.asked).clone();

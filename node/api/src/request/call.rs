@@ -259,7 +259,12 @@ impl Call {
 
     /// When the next whole [`ANSWER_STEP`] since it came is over.
     pub fn next_step(&self) -> Deadline {
-        next_step(self.frame.as_ref().map_or(self.came, |frame| frame.arrived()))
+        next_step(self.arrived())
+    }
+
+    /// When the call, or its group, arrived.
+    pub(crate) fn arrived(&self) -> Deadline {
+        self.frame.as_ref().map_or(self.came, |frame| frame.arrived())
     }
 
     /// Makes a retry of this change have one effect: the request id with a hash of the method and of what was asked.

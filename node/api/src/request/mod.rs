@@ -6,4 +6,5 @@ pub(super) mod deadline;
 pub(super) mod observe;
 pub(super) mod officer;
 pub mod operations;
+pub(super) mod outcome;
 pub(super) mod peer;

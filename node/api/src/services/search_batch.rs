@@ -94,6 +94,7 @@ impl Message {
         self.first = false;
         let work = self.answer(&call, in_all, queries);
         let (response, left) = self.api.step(&call, work).await?;
+        self.api.searches().answered_batch(&response);
         self.waiting.extend(left);
         let rest = (!self.waiting.is_empty()).then_some(self);
         Ok((response, rest))

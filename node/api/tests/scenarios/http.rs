@@ -367,6 +367,18 @@ async fn a_batch_that_fails_after_its_first_part_gives_each_remaining_query_the_
     );
 }
 
+#[tokio::test(start_paused = true)]
+async fn searches_and_batches_are_counted() {
+    use super::outcomes::{assert_counted, batch, searches};
+    assert_counted(async |world| drop(Port::of(world).post(nca(), "/v1/search/batch", batch()).await)).await;
+    assert_counted(async |world| {
+        for request in searches() {
+            Port::of(world).post(nca(), "/v1/search", request).await;
+        }
+    })
+    .await;
+}
+
 /// All that the node sends until it closes the connection.
 async fn until_closed(mut connection: DuplexStream) -> String {
     let mut received = String::new();

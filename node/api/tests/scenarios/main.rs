@@ -18,6 +18,7 @@ mod http;
 mod import_export;
 mod live_sources;
 mod multiplex;
+mod outcomes;
 mod partners;
 mod reading;
 mod refusals;

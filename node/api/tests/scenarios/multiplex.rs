@@ -187,6 +187,16 @@ async fn a_request_that_does_not_decode_is_not_counted_as_an_internal_error() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn multiplexed_searches_are_counted() {
+    super::outcomes::assert_counted(async |world| {
+        let mut client = Client::of(world, nca()).await;
+        client.send(super::outcomes::searches().iter().zip(1..).map(|(request, id)| client.call(id, request)));
+        client.results(3).await;
+    })
+    .await;
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_role_opens_the_same_calls_on_the_stream_as_without_it() {
     let world = World::new();
     world.agree("fr-1");

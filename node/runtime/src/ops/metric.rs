@@ -31,6 +31,13 @@ metrics! {
     CALL_DURATION: histogram = "alertstore_call_duration_seconds";
     /// Public calls rejected, by method and error code (see docs/errors.md).
     REFUSALS: counter = "alertstore_refusals_total";
+    /// Searches, by outcome: "complete"; "older" (from older data that the caller accepted); "incomplete" (a gap, a
+    /// source that did not answer, or no quorum); "truncated" (too broad, or for a source closed to the caller);
+    /// "failed" (an error of the store); "unready" (NODE_NOT_READY or STOPPING); "rejected" (bad input, no right, a
+    /// quota, or a partner's overload). Each query of a batch and each retry counts.
+    SEARCHES: counter = "alertstore_searches_total";
+    /// Histogram of the latency of answered searches, in seconds, without batches and partners.
+    SEARCH_DURATION: histogram = "alertstore_search_duration_seconds";
     /// Connections whose TLS handshake failed, by port.
     HANDSHAKE_FAILURES: counter = "alertstore_handshake_failures_total";
     /// Calls received on multiplexed streams.
@@ -103,6 +110,14 @@ metrics! {
     STATE_AGE: gauge = "alertstore_state_age_seconds";
     /// Replication lag in log entries, by member name; 0 on a node that is not the leader.
     MEMBER_LAG: gauge = "alertstore_member_lag_entries";
+    /// 1 if a member is ready and this node reaches it, by member, member_site and member_kind ("voter", "learner").
+    /// NaN while no quorum confirms this node, and for a former member.
+    MEMBER_READY: gauge = "alertstore_member_ready";
+    /// Round trip to a member, in seconds, by member, member_site and member_kind; NaN without a link.
+    LINK_ROUND_TRIP: gauge = "alertstore_link_round_trip_seconds";
+    /// Time for which the oldest write proposed here has waited to be committed and applied, in seconds; 0 while no
+    /// quorum confirms this node.
+    COMMIT_WAIT: gauge = "alertstore_commit_wait_seconds";
     /// Duration of an fsync of the Raft log, in seconds.
     LOG_SYNC_SECONDS: histogram = "alertstore_log_sync_seconds";
     /// Histogram of the duration of an fsync of the Raft log, in seconds.
@@ -111,7 +126,7 @@ metrics! {
     AUDIT_SYNC_SECONDS: histogram = "alertstore_audit_sync_seconds";
     /// Histogram of the duration of an fsync of the audit log, in seconds.
     AUDIT_SYNC_DURATION: histogram = "alertstore_audit_sync_duration_seconds";
-    /// Time spent so far on the current disk operation, in seconds, by log ("log", "audit").
+    /// Time spent so far on the current disk operation, in seconds, by log ("log", "state", "audit").
     DISK_WAIT: gauge = "alertstore_disk_wait_seconds";
     /// Free disk space, in bytes, by directory ("log", "state", "audit").
     DISK_FREE: gauge = "alertstore_disk_free_bytes";
@@ -156,7 +171,9 @@ metrics! {
     STDERR_DROPPED: counter = "alertstore_stderr_dropped_lines_total";
     /// Repeated log lines that were counted in a summary instead of written.
     STDERR_SUPPRESSED: counter = "alertstore_stderr_suppressed_lines_total";
-    /// Always 1; the label is the version of alertd.
+    /// Always 1; the labels member and member_site are this node's name and site.
+    NODE_INFO: gauge = "alertstore_node_info";
+    /// Always 1; the labels are the version and commit of alertd.
     BUILD_INFO: gauge = "alertstore_build_info";
     /// The cluster feature version in this node's state.
     FEATURE_VERSION: gauge = "alertstore_feature_version";
@@ -234,7 +251,8 @@ mod tests {
             let is_part = |letter: char| letter.is_ascii_lowercase() || letter == '_';
             let named = text.match_indices("alertstore_").map(|(at, _)| {
                 let name = &text[at..];
-                &name[..name.find(|letter| !is_part(letter)).unwrap_or(name.len())]
+                let name = &name[..name.find(|letter| !is_part(letter)).unwrap_or(name.len())];
+                name.trim_end_matches("_bucket").trim_end_matches("_count")
             });
             let mut count = 0;
             for name in named {
@@ -243,6 +261,34 @@ mod tests {
             }
             assert!(count > 10, "{file} names {count} metrics");
         }
+    }
+
+    fn reference() -> String {
+        let mut rows = Vec::from_iter(super::ALL.iter().map(|(name, kind, meaning)| {
+            let is_summary = *kind == "histogram" && !name.ends_with(crate::ops::server::HISTOGRAM_SUFFIX);
+            format!("| `{name}` | {} | {} |\n", if is_summary { "summary" } else { kind }, meaning.trim())
+        }));
+        rows.sort();
+        format!(
+            "# Metrics\n\n<!-- Generated from node/runtime/src/ops/metric.rs. Do not edit. -->\n\n\
+             A node serves these at `/metrics`; see [monitoring](monitoring.md). A series with labels may appear only \
+             with its first\nevent. Unlike a histogram, a summary cannot be aggregated across nodes.\n\n\
+             | Metric | Type | Meaning |\n|---|---|---|\n{}",
+            rows.concat()
+        )
+    }
+
+    #[test]
+    fn the_reference_page_is_up_to_date() {
+        let (file, text) = ("../../docs/metrics.md", reference());
+        if std::env::var_os("UPDATE_REFERENCE").is_some() {
+            fs::write(file, &text).unwrap();
+        }
+        assert!(
+            fs::read_to_string(file).is_ok_and(|published| published == text),
+            "docs/metrics.md is out of date; run: \
+             UPDATE_REFERENCE=1 .ci/cargo test -p alert-runtime -p workspace-features --lib reference"
+        );
     }
 
     #[test]

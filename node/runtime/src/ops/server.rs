@@ -19,7 +19,7 @@ use super::{Health, metric};
 use crate::health::{Phase, Readiness};
 
 /// Latencies with this suffix are exported as histograms, and the others as summaries.
-const HISTOGRAM_SUFFIX: &str = "_duration_seconds";
+pub(super) const HISTOGRAM_SUFFIX: &str = "_duration_seconds";
 /// Upper bounds of the histograms' buckets, in seconds.
 const BUCKETS_S: [f64; 16] =
     [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0];
