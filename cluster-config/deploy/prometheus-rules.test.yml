@@ -1,4 +1,5 @@
 # For `promtool test rules`. Each case is healthy for two hours, when its rule must be silent, and must then make it fire.
+# prometheus-pages.test.yml has the incidents that involve several nodes or rules.
 rule_files: [prometheus-rules.yml]
 evaluation_interval: 5m
 tests:
@@ -77,7 +78,8 @@ tests:
         exp_samples: [{labels: "{}", value: 1}]
   - interval: 1m
     input_series:
-      - {series: 'alertstore_disk_free_bytes{job="alertstore"}', values: 6e9+0x120 4e9+0x120}
+      - {series: 'alertstore_disk_free_bytes{job="alertstore"}', values: 4.4e9+0x120 3e9+0x120}
+      - {series: 'alertstore_disk_reserve_bytes{job="alertstore"}', values: 2147483648+0x240}
     alert_rule_test: [{alertname: AlertStoreDiskFull, eval_time: 2h}]
     promql_expr_test:
       - expr: count(ALERTS{alertname="AlertStoreDiskFull",alertstate="firing"})
@@ -197,6 +199,7 @@ tests:
         exp_samples: [{labels: "{}", value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'alertstore_state_age_seconds{job="alertstore"}', values: 0+0x240}
       - {series: 'alertstore_hits_undelivered{job="alertstore"}', values: 0+0x120 1+0x120}
     alert_rule_test: [{alertname: AlertStoreHitsUndelivered, eval_time: 2h}]
     promql_expr_test:
@@ -221,11 +224,12 @@ tests:
         exp_samples: [{labels: "{}", value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'alertstore_state_age_seconds{job="alertstore"}', values: 0+0x240}
       - {series: 'alertstore_refusals_total{job="alertstore",code="OFFICER_UNVERIFIABLE"}', values: 0+0x120 60+60x120}
     alert_rule_test: [{alertname: AlertStoreSignInFailing, eval_time: 2h}]
     promql_expr_test:
       - expr: count(ALERTS{alertname="AlertStoreSignInFailing",alertstate="firing"})
-        eval_time: 2h10m
+        eval_time: 2h20m
         exp_samples: [{labels: "{}", value: 1}]
   - interval: 1m
     input_series:
@@ -423,18 +427,6 @@ tests:
     alert_rule_test: [{alertname: AlertStoreMemberUnreachable, eval_time: 2h}]
     promql_expr_test:
       - expr: count(ALERTS{alertname="AlertStoreMemberUnreachable",alertstate="firing"})
-        eval_time: 4h
-        exp_samples: [{labels: "{}", value: 1}]
-  - interval: 1m
-    input_series:
-      - {series: 'alertstore_may_stop{job="alertstore"}', values: 1+0x120 0+0x120}
-      - {series: 'alertstore_voters{job="alertstore"}', values: 3+0x240}
-      - {series: 'alertstore_ready{job="alertstore"}', values: 1+0x240}
-      - {series: 'alertstore_may_stop{job="alertstore",instance="removed"}', values: 0+0x240}
-      - {series: 'alertstore_ready{job="alertstore",instance="removed"}', values: 0+0x240}
-    alert_rule_test: [{alertname: AlertStoreNoVoterToSpare, eval_time: 2h}]
-    promql_expr_test:
-      - expr: count(ALERTS{alertname="AlertStoreNoVoterToSpare",alertstate="firing"})
         eval_time: 4h
         exp_samples: [{labels: "{}", value: 1}]
   - interval: 1m
