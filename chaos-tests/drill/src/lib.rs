@@ -6,7 +6,8 @@
 //! 2. [`cluster`] starts a local cluster or connects to an existing one. It injects and heals the faults.
 //! 3. [`drill`] runs the schedule, while `load` sends calls and [`monitor`] polls every node.
 //! 4. [`recording`] saves the observations. [`judge`] reads only them, so a saved drill can be checked again.
-//! 5. [`report`] writes the result as text, JSON and HTML.
+//! 5. [`rules`] replays the recorded metrics through the shipped alert rules.
+//! 6. [`report`] writes the result as text, JSON and HTML.
 
 pub mod cluster;
 pub mod drill;
@@ -17,6 +18,7 @@ pub mod plan;
 pub mod progress;
 pub mod recording;
 pub mod report;
+pub mod rules;
 pub mod scenario;
 pub mod stop;
 

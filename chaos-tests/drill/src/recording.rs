@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     plan::Member,
+    rules::Metrics,
     scenario::{Fault, Scenario},
 };
 
@@ -58,6 +59,9 @@ pub struct Recording {
     /// Of the nodes that a local cluster started with.
     #[serde(default)]
     pub usage: Vec<Usage>,
+    /// `None` if the nodes' ops ports are not known.
+    #[serde(default)]
+    pub metrics: Option<Metrics>,
     /// Why the drill ended early.
     pub aborted: Option<String>,
     /// Why the cluster counted as unhealthy when the wait for its recovery ran out.

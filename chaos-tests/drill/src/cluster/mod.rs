@@ -11,7 +11,7 @@ use alert_harness::process::NodeProcess;
 pub use existing::Existing;
 pub use local::Local;
 
-use crate::{plan::Member, scenario::Fault};
+use crate::{plan::Member, rules::Targets, scenario::Fault};
 
 /// Injects and heals faults.
 #[expect(async_fn_in_trait, reason = "a drill runs on one thread, so its futures need not be Send")]
@@ -40,6 +40,7 @@ pub struct Clients {
     pub is_local: bool,
     /// The processes that a local cluster started with.
     pub nodes: Vec<Arc<NodeProcess>>,
+    pub ops: Targets,
 }
 
 /// The clients that prefer the nodes of one site.

@@ -22,6 +22,8 @@ use crate::{
     plan::{Step, Topology},
     progress::Clock,
     recording::Recording,
+    rules::Scraper,
+    scenario::Fault,
     stop::{INTERRUPTED, Stop},
 };
 
@@ -33,6 +35,7 @@ pub struct Drill<'a> {
     stop: Stop,
     clock: Clock,
     monitor: Monitor,
+    scraper: Option<Scraper>,
     results: Arc<Results>,
     /// The nodes that are under a fault or recovering from one.
     targeted: Arc<Mutex<BTreeSet<u64>>>,
@@ -52,6 +55,7 @@ impl<'a> Drill<'a> {
             stop,
             clock,
             monitor: Monitor::start(&clients.operator, topology.members, clock),
+            scraper: None,
             results: Arc::new(Results::new(run, &clients.authority, clock).with_screening(has_flood)),
             targeted: Arc::default(),
             recording: Recording { started_at, sites, ports, ..recording },
@@ -60,7 +64,8 @@ impl<'a> Drill<'a> {
 
     /// Injects and heals the faults under load.
     pub async fn run(mut self, injector: &mut impl Injector, steps: &[Step]) -> Recording {
-        let Some(load) = self.begin().await else { return self.finish().await };
+        let planned_s = steps.iter().map(|step| &step.fault).map(Fault::end_s).fold(0.0, f64::max);
+        let Some(load) = self.begin(planned_s).await else { return self.finish().await };
         let guard = Guard::start(&self, Some(self.recording.scenario.abort));
         self.run_schedule(injector, steps).await;
         if self.is_going_well() {
@@ -75,7 +80,7 @@ impl<'a> Drill<'a> {
     /// Sends the load while someone else causes faults. A signal is the normal way to end it early.
     pub async fn watch(mut self, duration_s: f64) -> Recording {
         self.recording.watched = true;
-        let Some(load) = self.begin().await else { return self.finish().await };
+        let Some(load) = self.begin(duration_s).await else { return self.finish().await };
         let guard = Guard::start(&self, None);
         self.clock.say("watching: cause the fault now, and press Ctrl-C when it is healed");
         self.pause(duration_s).await;
@@ -85,7 +90,8 @@ impl<'a> Drill<'a> {
     }
 
     /// Starts the load on a healthy cluster. Returns `None`, with the reason recorded, if no fault may follow.
-    async fn begin(&mut self) -> Option<Load> {
+    async fn begin(&mut self, planned_s: f64) -> Option<Load> {
+        self.scraper = Scraper::start(&self.clients.ops, planned_s, self.clock);
         let healthy = self.stop.unless_requested(self.monitor.wait_healthy(self.recovery_limit())).await;
         self.note(healthy.unwrap_or(Ok(())).context("the cluster was not healthy before the drill"));
         if self.is_going_well() {
@@ -110,6 +116,7 @@ impl<'a> Drill<'a> {
 
     /// Reads every alert back from every ready node, and removes the alerts.
     async fn finish(mut self) -> Recording {
+        self.recording.metrics = self.scraper.take().map(|scraper| scraper.metrics());
         let bureau = &self.clients.sites[0].bureau;
         self.recording.final_reads_from_us = self.clock.now_us();
         self.clock.say(format!("reading {} drill alerts back from every node", self.results.registers.created().len()));

@@ -24,6 +24,7 @@ pub use self::{
 use crate::{
     plan::Member,
     recording::{Recording, Usage},
+    rules::RuleReport,
     scenario::{Kind, Scenario},
 };
 
@@ -73,6 +74,8 @@ pub struct Report {
     pub alerts_removed: u64,
     pub scenario: Scenario,
     pub services: Vec<SiteService>,
+    /// Empty until the result of [`crate::rules::replay`] is put here.
+    pub rules: RuleReport,
     /// Both are in `recording.json`.
     #[serde(skip)]
     pub incomplete: BTreeMap<String, u64>,
@@ -134,6 +137,7 @@ pub fn judge(recording: &Recording) -> Report {
         alerts_removed: recording.alerts_removed,
         scenario: recording.scenario.clone(),
         services,
+        rules: RuleReport::default(),
         incomplete: recording.incomplete.clone(),
         usage: recording.usage.clone(),
     }

@@ -14,8 +14,10 @@ pub(super) fn page(report: &Report) -> String {
             .map(|text| escape(text));
     let (verdict, summary, removed) = (report.verdict, escape(&tables::summary(report)), report.alerts_removed);
     let reasons: String = report.reasons.iter().map(|reason| format!("<li>{}</li>", escape(reason))).collect();
-    let [guarantees, objectives, faults, services] =
-        [tables::guarantees, tables::objectives, tables::faults, tables::services].map(|of| table(&of(report)));
+    let [guarantees, objectives, faults, services, rules] =
+        [tables::guarantees, tables::objectives, tables::faults, tables::services, tables::rules]
+            .map(|of| table(&of(report)));
+    let rules_note = escape(&report.rules.note);
     let (timeline, usage) = (chart::timeline(report), chart::usage(report));
     let plots = [chart::availability, chart::latency]
         .map(|plot| plot(report, Service::Write) + &plot(report, Service::Search))
@@ -48,6 +50,9 @@ pub(super) fn page(report: &Report) -> String {
 {faults}
 <p class="note">Detected and New leader count from the start of the fault. Recovered counts from the start of healing
 until every node is healthy. A gap is the longest time without a successful call at any one site.</p>
+<h2>Who would have been paged</h2>
+{rules}
+<p class="note">{rules_note}</p>
 <h2>Service by site</h2>
 <p class="note">{legend} Calls are plotted at their start. A call fails after {deadline_ms} ms, retries included.
 Latency is that of the successful calls.</p>

@@ -24,11 +24,12 @@ pub fn write(report: &Report, directory: &Path) -> anyhow::Result<PathBuf> {
 
 /// The summary for the terminal. It ends with the verdict and its reasons.
 pub fn text(report: &Report) -> String {
-    let tables = [tables::faults(report), tables::guarantees(report), tables::objectives(report)];
+    let tables =
+        [tables::faults(report), tables::guarantees(report), tables::objectives(report), tables::rules(report)];
     let tables: String =
         tables.iter().filter(|table| !table.rows.is_empty()).map(|table| format!("\n{table}")).collect();
     let reasons: String = report.reasons.iter().map(|reason| format!("\n  - {reason}")).collect();
-    format!("{tables}\n{}\nVerdict: {}{reasons}", tables::summary(report), report.verdict)
+    format!("{tables}\n{}\n\n{}\nVerdict: {}{reasons}", report.rules.note, tables::summary(report), report.verdict)
 }
 
 /// Escapes text for HTML and SVG.

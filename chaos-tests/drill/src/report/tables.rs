@@ -6,6 +6,7 @@ use crate::{
     judge::{Report, Safety},
     progress::seconds,
     recording::Service,
+    rules::Fired,
     scenario::Kind,
 };
 
@@ -96,6 +97,19 @@ pub(super) fn objectives(report: &Report) -> Table {
         vec![objective.name.to_owned(), objective.limit.to_string(), measured, result.to_owned()]
     });
     Table { header: &["Objective", "Limit", "Measured", "Result"], rows: rows.collect() }
+}
+
+pub(super) fn rules(report: &Report) -> Table {
+    let list = |names: Vec<String>| if names.is_empty() { "none".to_owned() } else { names.join(", ") };
+    let page = |Fired { rule, after_s, alerts }: &Fired| match alerts {
+        1 => format!("{rule} after {after_s:.0} s"),
+        _ => format!("{alerts} of {rule} after {after_s:.0} s"),
+    };
+    let rows = report.rules.replays.iter().map(|replay| {
+        let tickets = replay.tickets.iter().map(|it| it.rule.trim_start_matches("AlertStore").to_owned());
+        vec![replay.name.clone(), list(replay.pages.iter().map(page).collect()), list(tickets.collect())]
+    });
+    Table { header: &["Alert rules", "Pages", "Tickets (AlertStore...)"], rows: rows.collect() }
 }
 
 pub(super) fn services(report: &Report) -> Table {

@@ -3,7 +3,7 @@
 use std::{fs, path::Path};
 
 use alert_client::{AlertClient, pb};
-use alert_drill::drill_alerts;
+use alert_drill::{drill_alerts, recording::Recording};
 use alert_harness::{
     process::{LocalCluster, wait_until},
     traffic::create,
@@ -48,6 +48,7 @@ impl Fixture {
         }
         for node in cluster.nodes() {
             file += &format!("[[nodes]]\nid = {}\nvalues = {{ pid = '{}' }}\n", node.id(), node.pid().unwrap());
+            file += &format!("ops = '{}'\n", node.config().unwrap().listen.ops);
         }
         workspace.write("cluster.toml", &(file + COMMANDS));
         Self { bureau: cluster.client("bureau").unwrap().with_deadline(LIMIT), cluster, workspace }
@@ -96,6 +97,8 @@ async fn a_drill_needs_consent_and_an_effect_and_removes_only_its_own_alerts() {
     assert_eq!(real.len(), 2);
     workspace.run(RUN, HELD, "every target stayed down until healing").await;
     assert!(workspace.report()["alerts_removed"].as_u64().unwrap() > 0);
+    let metrics = Recording::load(&workspace.path("out")).unwrap().metrics.unwrap();
+    metrics.check_every_target_answered().unwrap();
 
     fixture.set_faults(&[("replace", "follower", 2)]);
     workspace.run(RUN, INCONCLUSIVE, "the fault 'replace follower' did not take effect").await;

@@ -4,10 +4,12 @@
 //! * `usage`: the verbs that start no cluster, and bad input
 //! * `local`: drills on a cluster that the program starts, planted anomalies, and the report in a browser
 //! * `existing`: drills on a cluster that the test starts
+//! * `rules`: the alert rules and the dashboard on a drill's metrics
 //! * `probe`: the search for active alerts, against a node that gives wrong answers
 
 mod existing;
 mod local;
 mod probe;
 mod program;
+mod rules;
 mod usage;

@@ -10,12 +10,12 @@ use std::{
 use alert_drill::{
     cluster::{Clients, Existing, Local, existing},
     drill::Drill,
-    judge::{Verdict, judge},
+    judge::{Report, Verdict, judge},
     monitor,
     plan::{self, Step, Topology, names},
     progress::say,
     recording::Recording,
-    report,
+    report, rules,
     stop::{INTERRUPTED, Stop},
 };
 use alert_harness::process::Balancer;
@@ -110,7 +110,7 @@ pub async fn watch(job: &Job, duration_s: u32, options: &Options) -> anyhow::Res
 
 /// Checks a recording, writes its report and prints the verdict.
 pub fn conclude(recording: &Recording, directory: &Path) -> anyhow::Result<Verdict> {
-    let report = judge(recording);
+    let report = Report { rules: rules::replay(recording), ..judge(recording) };
     say(report::text(&report));
     say(format!("Report: {}", report::write(&report, directory)?.display()));
     Ok(report.verdict)

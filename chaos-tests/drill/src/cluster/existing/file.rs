@@ -61,6 +61,8 @@ pub struct ClientFiles {
 #[serde(deny_unknown_fields)]
 pub struct Node {
     pub id: u64,
+    /// Its `listen.ops`, as `HOST:PORT`.
+    pub ops: Option<String>,
     /// The operator's own placeholders.
     #[serde(default)]
     values: BTreeMap<String, String>,
@@ -90,6 +92,8 @@ impl ClusterFile {
             ensure!(ids.insert(node.id), "it names node {} twice", node.id);
             file.validate_for(node).with_context(|| format!("node {}", node.id))?;
         }
+        let ops = BTreeSet::from_iter(file.nodes.iter().filter_map(|node| node.ops.as_ref()));
+        ensure!(ops.is_empty() || ops.len() == ids.len(), "give every node its own ops address, or none");
         Ok(file)
     }
 
@@ -99,6 +103,12 @@ impl ClusterFile {
             ensure!(!is_reserved, "the value '{name}' has the name of a built-in placeholder: rename it");
             ensure!(is_name(name), "the name '{name}' is not allowed: use letters, digits and underscores");
             check_value(name, value)?;
+        }
+        if let Some(ops) = &node.ops {
+            let is_host = |host: &str| host.chars().all(|it| it.is_ascii_alphanumeric() || ".-_:[]".contains(it));
+            let is_valid =
+                ops.rsplit_once(':').is_some_and(|(host, port)| is_host(host) && port.parse::<u16>().is_ok());
+            ensure!(is_valid, "ops must be HOST:PORT, not '{ops}'");
         }
         for (kind, commands) in &self.faults {
             ensure!(!kind.is_partner_load(), "faults.{kind} takes no commands: set clients.partner instead");
@@ -186,6 +196,8 @@ mod tests {
             ("host = \"node3", "hots = \"node3", "node 3: faults.kill.inject: unknown placeholder {host}"),
             ("node2.alerts.example", "node2; true", "node 2: the value \"node2; true\" of host is not allowed"),
             ("host = \"node3", "site = \"node3", "name of a built-in placeholder"),
+            ("example:7102", "example", "node 1: ops must be HOST:PORT"),
+            ("ops = \"node3", "# ", "give every node its own ops address"),
             ("[faults.pause]", "[faults.freeze]", "unknown variant `freeze`"),
             ("[faults.pause]", "[faults.overload]", "set clients.partner"),
             ("[faults.slow]", "[faults.isolate]", "unknown placeholder {delay_ms}"),

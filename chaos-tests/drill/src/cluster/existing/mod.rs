@@ -26,6 +26,7 @@ use crate::{
     plan::{Member, Topology, ids},
     progress::say,
     remove_drill_alerts,
+    rules::Targets,
     scenario::Fault,
 };
 
@@ -50,10 +51,10 @@ pub async fn connect(file: &ClusterFile) -> anyhow::Result<(Clients, Topology)> 
         client_of(file, path, None)
     });
     let partner = partner.transpose()?;
-    Ok((
-        Clients { operator, sites, partner, authority: file.authority.clone(), is_local: false, nodes: Vec::new() },
-        topology,
-    ))
+    let ops = Targets::default();
+    ops.lock().extend(file.nodes.iter().filter_map(|node| node.ops.clone()));
+    let authority = file.authority.clone();
+    Ok((Clients { operator, sites, partner, authority, is_local: false, nodes: Vec::new(), ops }, topology))
 }
 
 fn client_of(file: &ClusterFile, path: &Path, site: Option<&str>) -> anyhow::Result<AlertClient> {

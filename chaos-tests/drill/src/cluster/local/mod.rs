@@ -24,6 +24,7 @@ use super::{Clients, Injector, SiteClients, client};
 use crate::{
     load::{PARTNER_RUNTIME, flood_persons},
     plan::{Member, Topology},
+    rules::Targets,
     scenario::{Fault, Kind, Scenario},
 };
 
@@ -66,6 +67,7 @@ pub struct Local {
     balancer: Option<Balancer>,
     hung_store: Option<HungStore>,
     busy: Option<BusyCores>,
+    ops: Targets,
 }
 
 impl Local {
@@ -93,6 +95,7 @@ impl Local {
             balancer,
             hung_store,
             busy,
+            ops: Targets::default(),
         };
         let nodes = local.cluster.nodes();
         // With `--rejoin`, the other nodes join as read replicas.
@@ -154,6 +157,7 @@ impl Local {
     /// Gives a node that is not yet started the backup store, and its own disk and clock if a fault needs them.
     fn equip(&mut self, node: &NodeProcess) -> anyhow::Result<()> {
         self.configure_backups(node)?;
+        self.ops.lock().insert(node.config()?.listen.ops.to_string());
         node.configure(|config| config.policy.local_without_quorum = self.scenario.cluster.local_without_quorum)?;
         if let Some(mib) = self.scenario.cluster.cache_mib {
             node.configure(|config| (config.storage.block_cache_mib, config.storage.write_buffer_mib) = (mib, mib))?;
@@ -201,6 +205,7 @@ impl Local {
         Ok(Clients {
             is_local: true,
             nodes: self.cluster.nodes(),
+            ops: self.ops.clone(),
             operator: self.client("operator", None)?,
             sites: Topology::of_shape(&self.scenario.cluster).sites().iter().map(site).collect::<Result<_, _>>()?,
             partner: has_overload.then(partner).transpose()?,
@@ -302,6 +307,12 @@ impl Injector for Local {
 
     async fn heal(&mut self, fault: &Fault, targets: &[Member]) -> anyhow::Result<()> {
         let nodes = self.processes(targets)?;
+        if matches!(fault.kind, Kind::Replace | Kind::Restore | Kind::SiteLoss) {
+            // An operator also takes a node out of Prometheus when it is gone for good.
+            for node in &nodes {
+                self.ops.lock().remove(&node.config()?.listen.ops.to_string());
+            }
+        }
         match fault.kind {
             Kind::Replace => return self.replace(targets).await,
             Kind::Restore => return self.restore(targets).await,
