@@ -41,6 +41,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         "recovery",
         "shutdown",
         "sites",
+        "observation",
         "access",
         "trust",
         "callers",

@@ -90,6 +90,26 @@ impl Admin {
         self.ask_member(member, pb::AccessReportRequest { context: None, with_callers }, |it| it.node_id).await
     }
 
+    /// Returns one node's newest events, its links and its warnings.
+    ///
+    /// # Errors
+    /// [`Error`] if the call was rejected or got no response. Releases before 0.5.0 return UNIMPLEMENTED.
+    pub async fn observation(&self, request: pb::ObservationRequest) -> Result<pb::Observation, Error> {
+        self.client.call(request).await
+    }
+
+    /// Returns a member's newest events, its links and its warnings.
+    ///
+    /// # Errors
+    /// As [`Admin::versions_of`]. Releases before 0.5.0 return UNIMPLEMENTED.
+    pub async fn observation_of(
+        &self,
+        member: &pb::TopologyNode,
+        request: pb::ObservationRequest,
+    ) -> Result<pb::Observation, Error> {
+        self.ask_member(member, request, |it| it.node_id).await
+    }
+
     async fn ask_member<C: Call>(
         &self,
         member: &pb::TopologyNode,
@@ -316,6 +336,7 @@ admin_calls! {
     AdminRead "admin_may_stop" MayStopRequest with context;
     AdminRead "admin_may_stop_together" MayStopTogetherRequest with context;
     Admin "admin_demote" DemoteRequest with context;
+    AdminRead "admin_observe" ObservationRequest with context;
     AdminRead "admin_access" AccessReportRequest with context;
     Admin "admin_finalise_upgrade" FinaliseUpgradeRequest with context;
     Admin "admin_accept_loss" AcceptLossRequest with context;

@@ -112,6 +112,8 @@ json_messages!(
     Expiries,
     Sites,
     MayStopTogetherResponse,
+    Observation,
+    AcknowledgedWarnings,
 );
 
 fn descriptor<M: JsonMessage>() -> MessageDescriptor {

@@ -201,7 +201,6 @@ impl Server {
         let host = Host::real();
         let health = Health::default();
         let officers = options.checked_policy(&config)?;
-        health.set(Condition::PolicyUnmatched, officers.as_ref().and_then(|it| it.unmatched(&config.tls)));
         let policy = officers.as_ref().map(|it| it.fingerprint.clone());
         let home = home::configured(&config, options.home_country.as_deref()).map_err(ServerError::Home)?;
         let settings = maintenance::Settings::read(&config.backup).map_err(ServerError::Backup)?;
@@ -219,6 +218,7 @@ impl Server {
         for later in [Condition::NoLeader, Condition::CutOff] {
             health.raise(later, "not checked yet");
         }
+        health.set(Condition::PolicyUnmatched, officers.as_ref().and_then(|it| it.unmatched(&config.tls)));
         health.task("ops port", Phase::Exit).spawn(ops.serve());
 
         let transport = Arc::new(Transport::open(&config)?);

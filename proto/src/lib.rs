@@ -10,6 +10,7 @@ mod gap;
 mod grade;
 #[cfg(feature = "json")]
 pub mod json;
+mod node_names;
 mod older;
 pub mod reflect;
 mod run;
@@ -22,6 +23,8 @@ pub use constructors::InvalidDate;
 pub use findings::Findings;
 pub use gap::Gap;
 pub use grade::Grade;
+#[doc(hidden)]
+pub use node_names::NodeNames;
 pub use older::OlderData;
 pub use trace::TraceContext;
 pub use verdict::encode;

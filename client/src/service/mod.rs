@@ -7,6 +7,7 @@ mod changes;
 mod exchange;
 mod hits;
 mod maintenance;
+mod observation;
 mod policy;
 mod search;
 mod sites;

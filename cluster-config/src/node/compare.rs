@@ -45,6 +45,7 @@ impl NodeConfig {
         let changed = self.settings().into_iter().zip(edited.settings()).filter(|(now, next)| now != next);
         changed
             .map(|((name, _), _)| name)
+            .filter(|name| name != "log.filter")
             .chain((self.tls.plaintext != edited.tls.plaintext).then(|| "tls.plaintext".into()))
             .collect()
     }

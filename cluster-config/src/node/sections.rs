@@ -247,6 +247,7 @@ settings! {
         /// "text" for people, "json" for machines.
         format: LogFormat = LogFormat::Text;
         /// The log filter: a level (error, warn, info, debug, trace), or comma-separated levels per module.
+        /// A change needs no restart.
         filter: String = "info".to_owned();
     }
 }

@@ -12,13 +12,14 @@ use alert_core::pb::{
     decision_service_server::DecisionService, exchange_service_server::ExchangeService,
     feed_service_server::FeedService, follow_service_server::FollowService, hit_service_server::HitService,
     inbox_service_server::InboxService, maintenance_service_server::MaintenanceService,
-    quota_service_server::QuotaService, recovery_service_server::RecoveryService,
-    restriction_service_server::RestrictionService, revert_service_server::RevertService,
-    rule_service_server::RuleService, sharing_service_server::SharingService, shutdown_service_server::ShutdownService,
-    site_service_server::SiteService, source_gap_service_server::SourceGapService,
-    source_service_server::SourceService, statistics_service_server::StatisticsService,
-    subject_access_service_server::SubjectAccessService, topology_service_server::TopologyService,
-    trust_service_server::TrustService, upgrade_service_server::UpgradeService,
+    observation_service_server::ObservationService, quota_service_server::QuotaService,
+    recovery_service_server::RecoveryService, restriction_service_server::RestrictionService,
+    revert_service_server::RevertService, rule_service_server::RuleService, sharing_service_server::SharingService,
+    shutdown_service_server::ShutdownService, site_service_server::SiteService,
+    source_gap_service_server::SourceGapService, source_service_server::SourceService,
+    statistics_service_server::StatisticsService, subject_access_service_server::SubjectAccessService,
+    topology_service_server::TopologyService, trust_service_server::TrustService,
+    upgrade_service_server::UpgradeService,
 };
 use alert_runtime::backend::BoxFuture;
 use bytes::Bytes;
@@ -81,6 +82,7 @@ const UNARY: &[Row] = handlers! { single:
     HitService { report answer converse get list }
     InboxService { get }
     MaintenanceService { begin_backup await_backup read_backup end_backup diagnostics }
+    ObservationService { get acknowledge_warnings }
     QuotaService { put get }
     RecoveryService { accept_loss }
     RestrictionService { list }

@@ -102,6 +102,10 @@ impl FailureDetector {
             if suspected_ticks.is_none() && cluster.leader_id().is_some() {
                 led_at = Instant::now();
             }
+            if suspected_ticks.is_some() {
+                let how = if is_connected { "fell silent" } else { "became unreachable" };
+                cluster.explain_next_leader(format!("node {leader} {how}"));
+            }
             // The others may be unable to elect a leader without this node's log.
             let stays_out = delivery.has_resigned() && led_at.elapsed() < timings.no_progress;
             let suspected_ticks = suspected_ticks.filter(|ticks| *ticks < campaign_ticks);
@@ -116,7 +120,8 @@ impl FailureDetector {
             let result = if suspected_ticks == 0 {
                 let farthest = candidates.iter().map(|id| peers.round_trip(*id)).max().unwrap_or_default();
                 turn_ticks = TURN_TICKS.max((farthest * 2).div_duration_f64(tick) as u32);
-                tracing::warn!(leader, is_connected, "the leader is silent");
+                let name = membership.get_node(&leader).map(|node| &node.name);
+                tracing::warn!(leader = name, is_connected, "the leader is silent");
                 // A transfer to any other node ends the lease here, and has no other effect.
                 raft.handle_transfer_leader(TransferLeaderRequest::new(vote, leader, None)).await.map(drop)
             } else if !stays_out && whose_turn(&candidates, suspected_ticks, turn_ticks) == Some(cluster.own_id()) {

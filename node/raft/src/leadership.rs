@@ -22,6 +22,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::{
     Consensus,
+    changes_seen::ChangesSeen,
     read::confirm::Unconfirmed,
     time_guard::TimeGuard,
     transport::{clocks::VoterClocks, handshake::Hello, peers::Peers},
@@ -36,6 +37,7 @@ pub struct ClusterView {
     clocks: Arc<VoterClocks>,
     time: TimeGuard,
     health: Health,
+    pub(super) seen: ChangesSeen,
     pub(super) low_disks: super::disk_space::LowDisks,
     membership: ArcSwap<StoredMembership>,
     voters: ArcSwap<BTreeSet<NodeId>>,
@@ -70,6 +72,7 @@ impl ClusterView {
             time,
             low_disks: super::disk_space::LowDisks::new(health.clone()),
             health,
+            seen: ChangesSeen::default(),
             membership: ArcSwap::default(),
             voters: ArcSwap::default(),
             known: Mutex::default(),
@@ -173,7 +176,14 @@ impl ClusterView {
         self.holds.load(Ordering::SeqCst) > 0
     }
 
+    /// Gives the cause of a change of leader that is about to happen.
+    #[doc(hidden)]
+    pub fn explain_next_leader(&self, cause: impl Into<String>) {
+        self.seen.explain_next_leader(cause.into());
+    }
+
     fn set_membership(&self, membership: Arc<StoredMembership>) {
+        self.health.set_names(membership.nodes().map(|(id, node)| (*id, &*node.name)).collect());
         self.voters.store(Arc::new(membership.voter_ids().collect()));
         self.membership.store(membership);
     }
@@ -181,7 +191,17 @@ impl ClusterView {
     fn set_known(&self, leadership: Leadership) {
         let before = std::mem::replace(&mut *self.known.lock().expect("held for this line only"), leadership.clone());
         if before != leadership {
-            tracing::info!(?leadership, "leadership changed");
+            if before != Leadership::Unknown {
+                self.seen.leader_ended();
+            }
+            match leadership {
+                Leadership::Me { term } => self.seen.leader(&self.health, self.own_id, term),
+                // A node that joins learns the leader's name and address a moment after its id.
+                Leadership::Other(hint) if !hint.address.is_empty() => {
+                    self.seen.leader(&self.health, hint.node_id, hint.term);
+                }
+                Leadership::Other(_) | Leadership::Unknown => {}
+            }
             self.publish();
         }
     }
@@ -213,7 +233,9 @@ impl ClusterView {
         loop {
             let now = changes.borrow_watched().clone();
             if **self.membership.load() != *now.membership_config {
-                self.set_membership(now.membership_config.clone());
+                let (before, after) = (self.membership(), &now.membership_config);
+                self.seen.membership(&self.health, self.own_id, before.membership(), after.membership());
+                self.set_membership(after.clone());
             }
             let membership: &Membership = now.membership_config.membership();
             hello.set_members(membership);

@@ -9,6 +9,7 @@
 //! * [`membership`]: changes of the members; [`divergence`]: the log divergence check
 //! * [`disk_space`]: whether a quorum has room; [`time_guard`]: the time that entries carry
 
+mod changes_seen;
 mod delivery;
 pub mod disk_space;
 pub mod divergence;

@@ -48,6 +48,10 @@ const FINISH_LOOK: Duration = Duration::from_secs(1);
 /// Patience with its other half.
 const FINISH_PATIENCE: Duration = Duration::from_secs(10);
 
+/// The cause of most changes, for their events.
+#[doc(hidden)]
+pub const BY_OPERATOR: &str = "an operator asked for it";
+
 /// The right to change the membership.
 #[doc(hidden)]
 pub type Turn = OwnedMutexGuard<()>;
@@ -82,7 +86,7 @@ impl MembershipChanges {
         if !Mutant::VoterWithoutLearner.is_planted() {
             self.wait_until_it_keeps_up(id, deadline).await?;
         }
-        self.change(turn, ChangeMembers::AddVoterIds(BTreeSet::from([id])), true, deadline).await
+        self.change(turn, ChangeMembers::AddVoterIds(BTreeSet::from([id])), true, BY_OPERATOR, deadline).await
     }
 
     /// Removes a member.
@@ -90,7 +94,7 @@ impl MembershipChanges {
     /// # Errors
     /// Why it was not removed.
     pub async fn remove(&self, id: NodeId, deadline: Deadline) -> Result<(), AdminError> {
-        self.change(self.turn().await?, self.removal(id, deadline).await?, false, deadline).await
+        self.change(self.turn().await?, self.removal(id, deadline).await?, false, BY_OPERATOR, deadline).await
     }
 
     /// The change that removes a member. Fails if the cluster cannot spare it.
@@ -120,12 +124,12 @@ impl MembershipChanges {
 
     /// Makes a change of the leader's own, if the membership is still the one at `seen` and no other change is running.
     #[doc(hidden)]
-    pub async fn change_if_idle(&self, seen: Option<LogId>, change: ChangeMembers<NodeId, Node>) {
+    pub async fn change_if_idle(&self, seen: Option<LogId>, change: ChangeMembers<NodeId, Node>, cause: &'static str) {
         let _automatic = self.automatic.lock().await;
         if *self.cluster.membership().log_id() == seen
             && !self.is_half_changed()
             && let Some(turn) = self.free_turn()
-            && let Err(error) = self.change(turn, change, true, Instant::now() + FINISH_PATIENCE).await
+            && let Err(error) = self.change(turn, change, true, cause, Instant::now() + FINISH_PATIENCE).await
         {
             tracing::warn!(%error, "an automatic membership change failed");
         }
@@ -240,12 +244,13 @@ impl MembershipChanges {
         turn: Turn,
         change: ChangeMembers<NodeId, Node>,
         retain: bool,
+        cause: &'static str,
         deadline: Deadline,
     ) -> Result<(), AdminError> {
         // Nothing may have changed since the checks.
         let seen = *self.cluster.membership().log_id();
         let unchanged = [Precondition::<TypeConfig>::LastMembershipLogId { last_membership_log_id: seen }];
-        tracing::info!(?change, "changing the membership");
+        *self.cluster.seen.membership_cause.lock() = cause;
         let raft = self.raft.clone();
         let changing = tokio::spawn(async move {
             let changed = raft.change_membership_if(change, retain, unchanged).await;
@@ -302,7 +307,10 @@ impl Duty<()> for MembershipChanges {
         {
             // Towards no other voters than those that the first half names.
             let rest = ChangeMembers::AddVoterIds(BTreeSet::new());
-            if let Err(error) = self.change(turn, rest, false, Instant::now() + FINISH_PATIENCE).await {
+            if let Err(error) = self
+                .change(turn, rest, false, "an earlier leader began the change", Instant::now() + FINISH_PATIENCE)
+                .await
+            {
                 tracing::warn!(%error, "failed to complete a joint-consensus membership change");
                 return None;
             }

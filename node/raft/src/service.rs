@@ -281,8 +281,9 @@ impl RaftService for RaftRpc {
     }
 
     async fn transfer_leader(&self, request: Request<RaftFrame>) -> Result<Response<RaftFrame>, Status> {
-        self.caller(&request)?;
+        let from = self.caller(&request)?.node_id;
         let asked: wire::TransferAsked = decode(request.get_ref())?;
+        self.node.cluster.explain_next_leader(format!("node {from} transferred leadership"));
         let response =
             self.node.raft.handle_transfer_leader(TransferLeaderRequest::from(asked)).await.map_err(stopped)?;
         Ok(Response::new(frame(&wire::TransferReply::from(response))))

@@ -60,7 +60,7 @@ impl Transfers {
         // Entries that are still under way then will be answered all the same, or as `MaybeApplied`.
         let _ = timeout_at(prepared.min(deadline), in_flight.wait_for(|in_flight| *in_flight == 0)).await;
         let chosen = self.best_caught_up(candidates, prepared.min(deadline)).await?;
-        tracing::info!(to = chosen, "transferring leadership");
+        tracing::debug!(to = chosen, "transferring leadership");
         let triggered = self.raft.trigger().transfer_leader(chosen).await;
         triggered.map_err(|error| AdminError::Failed(error.to_string()))?;
         self.await_new_leader(deadline).await

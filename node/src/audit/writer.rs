@@ -169,13 +169,10 @@ impl Writer {
     fn fail(&mut self, error: &io::Error, records: &[pb::AuditRecord]) -> AuditError {
         if error.kind() == io::ErrorKind::StorageFull {
             self.attempts.undo(records);
-            if self.health.raise(Condition::AuditFull, FULL) {
-                tracing::error!("{FULL}");
-            }
+            self.health.raise(Condition::AuditFull, FULL);
             return AuditError::Unwritable(FULL.into());
         }
         let error = AuditError::Unwritable(error.to_string());
-        tracing::error!(%error, "the audit log cannot be written: this node has stopped serving requests");
         self.health.raise(Condition::AuditUnwritable, error.to_string());
         self.failed.insert(error).clone()
     }

@@ -17,7 +17,7 @@ use super::{cluster_checks::ClusterChecks, join, placement::Placement, report::R
 use crate::{
     backend::{AdminBackend, AdminError, BoxFuture, Deadline},
     health::{Condition, Effect},
-    raft::{RaftNode, propose::store_proposal},
+    raft::{RaftNode, membership::BY_OPERATOR, propose::store_proposal},
     storage::types::{LogId, NodeId},
 };
 
@@ -297,7 +297,8 @@ impl AdminBackend for Admin {
 
     fn join(&self, node: pb::JoinRequest, deadline: Deadline) -> BoxFuture<'_, Result<pb::JoinResponse, AdminError>> {
         Box::pin(async move {
-            let node_id = within(deadline, join::join(&self.node, &node, self.bars_removed, deadline)).await?;
+            let node_id =
+                within(deadline, join::join(&self.node, &node, self.bars_removed, BY_OPERATOR, deadline)).await?;
             Ok(pb::JoinResponse { node_id, members: self.members(), answer: None })
         })
     }
@@ -316,7 +317,15 @@ impl AdminBackend for Admin {
 
     fn remove(&self, node_id: u64, deadline: Deadline) -> BoxFuture<'_, Result<pb::MembershipResponse, AdminError>> {
         Box::pin(self.members_after(deadline, async move {
-            join::remove(&self.node, self.node.changes().turn().await?, node_id, self.bars_removed, deadline).await
+            join::remove(
+                &self.node,
+                self.node.changes().turn().await?,
+                node_id,
+                self.bars_removed,
+                BY_OPERATOR,
+                deadline,
+            )
+            .await
         }))
     }
 
@@ -364,6 +373,10 @@ impl AdminBackend for Admin {
 
     fn demote(&self, node_id: u64, deadline: Deadline) -> BoxFuture<'_, Result<pb::MembershipResponse, AdminError>> {
         Box::pin(self.members_after(deadline, join::demote(&self.node, node_id, deadline)))
+    }
+
+    fn observe(&self, asked: &pb::ObservationRequest) -> Result<pb::Observation, AdminError> {
+        Ok(self.observation(asked))
     }
 
     fn versions(&self) -> Result<pb::Versions, AdminError> {

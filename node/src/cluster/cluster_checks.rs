@@ -6,7 +6,10 @@ use std::{
 };
 
 use alert_cluster_config::identity::Issued;
-use alert_core::{pb::PeerCondition, state::Revoked};
+use alert_core::{
+    pb::PeerCondition,
+    state::{Revoked, warnings::read_acknowledgements},
+};
 use parking_lot::Mutex;
 
 use super::may_stop::may_stop;
@@ -104,6 +107,10 @@ impl ClusterChecks {
     /// Updates the conditions of consensus and of the cluster. Returns true if this node may stop.
     pub fn detect(&self) -> bool {
         let health = self.node.health();
+        let stored = self.node.storage().state.read().ok().and_then(|view| read_acknowledgements(&view).ok());
+        let (mut in_force, now_ms) = (stored.unwrap_or_default(), self.node.host().clock.wall_ms());
+        in_force.retain(|_, it| now_ms < it.until_ms);
+        health.set_acknowledgements(in_force);
         health.set(Condition::AddressOutdated, outdated_address(&self.node));
         let (membership, own) = (self.node.view().membership(), self.condition());
         // The connected members. One of an older release tells nothing.
@@ -173,7 +180,9 @@ fn outdated_address(node: &RaftNode) -> Option<String> {
 fn tolerance(voters: &[(&str, bool)]) -> (bool, String) {
     let needed = voters.len() / 2 + 1;
     let ready_outside = |lost: &str| voters.iter().filter(|(site, is_ready)| *is_ready && *site != lost).count();
-    let sites = BTreeSet::from_iter(voters.iter().map(|(site, _)| *site).filter(|site| ready_outside(site) >= needed));
+    let sites = BTreeSet::from_iter(
+        voters.iter().filter(|(site, is_ready)| *is_ready && ready_outside(site) >= needed).map(|(site, _)| *site),
+    );
     let sites = if sites.is_empty() {
         "no site may fail".into()
     } else {

@@ -43,11 +43,7 @@ pub async fn run(node: RaftNode, reporter: Arc<Reporter>) {
         return;
     }
     while node.is_empty().await {
-        let waits = form(&node, &reporter).await.err();
-        if waits.is_some() && waits != node.health().reason(Condition::FormationWaits) {
-            tracing::info!(reason = waits, "not forming a cluster");
-        }
-        node.health().set(Condition::FormationWaits, waits);
+        node.health().set(Condition::FormationWaits, form(&node, &reporter).await.err());
         sleep(FORM_INTERVAL).await;
     }
     node.health().clear(Condition::FormationWaits);

@@ -15,7 +15,7 @@ use crate::{
     backend::{AdminError, Deadline, Level, Store},
     raft::{
         RaftNode,
-        membership::Turn,
+        membership::{BY_OPERATOR, Turn},
         propose::store_proposal,
         transport::visit::{describe, enrol},
     },
@@ -39,6 +39,7 @@ pub async fn join(
     node: &RaftNode,
     request: &pb::JoinRequest,
     bars: bool,
+    cause: &'static str,
     deadline: Deadline,
 ) -> Result<NodeId, AdminError> {
     node.changes().check_leads()?;
@@ -49,7 +50,7 @@ pub async fn join(
         let (address, given) = (&request.raft_address, request.node_id);
         return Err(refused(format!("the node at {address} has id {id}, not {given}")));
     }
-    add(node, &pb::JoinRequest { node_id: id, ..request.clone() }, bars, deadline).await?;
+    add(node, &pb::JoinRequest { node_id: id, ..request.clone() }, bars, cause, deadline).await?;
     Ok(id)
 }
 
@@ -68,8 +69,14 @@ pub async fn add_learner(
         return Err(AdminError::Invalid("node id, name, raft address and client address are required".into()));
     }
     let learner = pb::JoinRequest { read_replica: true, ..Default::default() };
-    add(node, &pb::JoinRequest { node_id, name, raft_address, client_address, data_centre, ..learner }, false, deadline)
-        .await
+    add(
+        node,
+        &pb::JoinRequest { node_id, name, raft_address, client_address, data_centre, ..learner },
+        false,
+        BY_OPERATOR,
+        deadline,
+    )
+    .await
 }
 
 /// Removes a member. With `bars`, its machine cannot rejoin by itself.
@@ -78,6 +85,7 @@ pub async fn remove(
     turn: Turn,
     node_id: NodeId,
     bars: bool,
+    cause: &'static str,
     deadline: Deadline,
 ) -> Result<(), AdminError> {
     let removal = node.changes().removal(node_id, deadline).await?;
@@ -91,7 +99,7 @@ pub async fn remove(
         answer.map(drop).map_err(|error| AdminError::Failed(format!("failed to bar node {node_id}: {error}")))?;
     }
     report_unchecked(node, node_id, deadline).await?;
-    node.changes().change(turn, removal, false, deadline).await
+    node.changes().change(turn, removal, false, cause, deadline).await
 }
 
 /// Makes a voter a read replica, which only an operator can promote again.
@@ -105,7 +113,7 @@ pub async fn demote(node: &RaftNode, node_id: NodeId, deadline: Deadline) -> Res
     // This goes first, or the leader would promote the member again. It has no effect on a voter.
     propose(node, command, deadline).await?;
     match change {
-        ChangeMembers::RemoveVoters(_) => node.changes().change(turn, change, true, deadline).await,
+        ChangeMembers::RemoveVoters(_) => node.changes().change(turn, change, true, BY_OPERATOR, deadline).await,
         _ => Ok(()),
     }
 }
@@ -133,7 +141,13 @@ async fn propose(node: &RaftNode, command: Command, deadline: Deadline) -> Resul
     answer.map(drop).map_err(|rejection| AdminError::Failed(format!("the state refused the command: {rejection:?}")))
 }
 
-async fn add(node: &RaftNode, request: &pb::JoinRequest, bars: bool, deadline: Deadline) -> Result<(), AdminError> {
+async fn add(
+    node: &RaftNode,
+    request: &pb::JoinRequest,
+    bars: bool,
+    cause: &'static str,
+    deadline: Deadline,
+) -> Result<(), AdminError> {
     let mut turn = node.changes().turn().await?;
     let id = request.node_id;
     if request.replaces != 0 && node.view().node(request.replaces).is_none() {
@@ -150,10 +164,10 @@ async fn add(node: &RaftNode, request: &pb::JoinRequest, bars: bool, deadline: D
         )));
     }
     if !clashes.is_empty() {
-        remove(node, turn, request.replaces, bars, deadline).await?;
+        remove(node, turn, request.replaces, bars, cause, deadline).await?;
         turn = node.changes().turn().await?;
     }
-    node.changes().change(turn, ChangeMembers::AddNodes(BTreeMap::from([(id, entry)])), true, deadline).await
+    node.changes().change(turn, ChangeMembers::AddNodes(BTreeMap::from([(id, entry)])), true, cause, deadline).await
 }
 
 /// Checks the node, tells it whether to ask for promotion, and returns its entry for the membership.

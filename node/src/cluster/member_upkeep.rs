@@ -80,15 +80,15 @@ impl Duty<RaftNode> for MemberUpkeep {
         let membership = node.view().membership();
         for (id, member) in membership.nodes() {
             let is_learner = membership.voter_ids().all(|voter| voter != *id);
-            let change = if let Some(entry) = self.new_entry(node, *id, member).await {
+            let (change, cause) = if let Some(entry) = self.new_entry(node, *id, member).await {
                 // Safe, because the incarnation stays: no other node can answer for this id.
-                ChangeMembers::SetNodes(BTreeMap::from([(*id, entry)]))
+                (ChangeMembers::SetNodes(BTreeMap::from([(*id, entry)])), "its configuration has changed")
             } else if is_learner && self.is_due_for_promotion(node, *id, member) && may_be_promoted(node, *id).await {
-                ChangeMembers::AddVoterIds(BTreeSet::from([*id]))
+                (ChangeMembers::AddVoterIds(BTreeSet::from([*id])), "it has caught up")
             } else {
                 continue;
             };
-            node.changes().change_if_idle(*membership.log_id(), change).await;
+            node.changes().change_if_idle(*membership.log_id(), change, cause).await;
             break;
         }
         Some(INTERVAL)

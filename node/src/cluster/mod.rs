@@ -3,6 +3,7 @@
 //! * [`admin`], `join`, `upgrade`: operators' commands
 //! * `discovery`, `member_upkeep`, `feature_gate`: the changes that the cluster makes by itself
 //! * `report`: what this node tells others; `cluster_checks`: how the members compare; `may_stop`: who can be spared
+//! * `observation`: its events, links and warnings, for operators
 //! * `ranking`: the best leader; `placement`: moves leadership there
 
 pub mod admin;
@@ -12,6 +13,7 @@ mod feature_gate;
 pub(crate) mod join;
 pub(crate) mod may_stop;
 mod member_upkeep;
+mod observation;
 pub(crate) mod placement;
 mod ranking;
 pub(crate) mod report;

@@ -99,6 +99,7 @@ impl Placement {
         if candidates.is_empty() {
             return refused(format!("node {id} is not fit to lead: see its checks in 'alertctl status'"));
         }
+        node.view().explain_next_leader("an operator asked for it");
         match node.transfers().transfer(&successors(&self.as_leader(), &candidates).0, deadline).await? {
             (leader, term) if [0, leader].contains(&to) => Ok((leader, term)),
             (leader, _) => {
@@ -111,10 +112,11 @@ impl Placement {
     pub async fn resign(&self) {
         let _moving = self.moving.lock().await;
         let (best, _) = successors(&self.as_leader(), &self.others());
-        if self.node.view().leads()
-            && !best.is_empty()
-            && let Err(error) = self.hand_over(&best, self.node.options().timings.election_max).await
-        {
+        if !self.node.view().leads() || best.is_empty() {
+            return;
+        }
+        self.node.view().explain_next_leader(format!("node {} is stopping", self.node.id()));
+        if let Err(error) = self.hand_over(&best, self.node.options().timings.election_max).await {
             tracing::info!(%error, "failed to transfer leadership before shutdown");
         }
     }
@@ -265,6 +267,7 @@ impl Duty<Arc<Placement>> for Mover {
             && !NamedMutant::STALLED_LEADER_STAYS.is_planted()
         {
             tracing::warn!(?stalled_for, "no quorum receives this leader's entries: stepping down");
+            node.view().explain_next_leader(format!("no quorum received the entries of node {}", node.id()));
             if node.resign().await.is_none() {
                 tracing::warn!("no other leader was elected in time");
             }
@@ -297,20 +300,22 @@ impl Duty<Arc<Placement>> for Mover {
         self.better.clear();
         let (latency, health) = (own.offer.latency.unwrap_or_default(), node.health());
         let condition = health.cause(Effect::DoNotLead).or_else(|| health.cause(Effect::AvoidLeading));
-        match (reason, condition) {
-            (Reason::Site, _) => tracing::info!(?best, "moving leadership to a preferred data centre"),
+        let cause = match (reason, condition) {
+            (Reason::Site, _) => "is not at the preferred site".into(),
             (Reason::Reach, _) => {
-                tracing::warn!(?best, ?unreached, "another voter reaches more members: transferring leadership");
+                format!("cannot reach {}", Vec::from_iter(unreached.iter().map(|id| format!("node {id}"))).join(", "))
             }
-            (_, Some(reason)) => tracing::warn!(?best, reason, "another voter is fitter: transferring leadership"),
-            _ => tracing::warn!(?best, ?latency, "this leader is much slower than a follower: transferring leadership"),
-        }
+            (_, Some(condition)) => format!("is not fit to lead: {condition}"),
+            _ => format!("is much slower than a follower, with {} ms for a write", latency.as_millis()),
+        };
+        let cause = format!("node {} {cause}", node.id());
+        node.view().explain_next_leader(&cause);
         if reason == Reason::Degraded {
             let delay = latency.saturating_sub(placement.round_trip().unwrap_or_default());
             *placement.remembered.lock() = Some((Instant::now(), delay));
         }
         if let Err(error) = placement.hand_over(&best, node.options().timings.no_progress + latency).await {
-            tracing::warn!(%error, ?best, "failed to transfer leadership");
+            tracing::warn!(%error, ?best, cause, "failed to transfer leadership");
         }
         backoff.note_transfer();
         Some(INTERVAL)

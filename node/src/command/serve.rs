@@ -75,8 +75,8 @@ pub fn check(config: &NodeConfig) -> Result<(), String> {
     Ok(())
 }
 
-/// Runs a node until it is told to stop (SIGTERM, SIGINT), or has to. It reads the section `[tls]` of `path`
-/// and its files again when they change, and on SIGHUP.
+/// Runs a node until it is told to stop (SIGTERM, SIGINT), or has to. It reads `log.filter`, the section `[tls]`
+/// of `path` and its files again when they change, and on SIGHUP.
 ///
 /// # Errors
 /// One sentence: why it did not start, or why it had to stop.
@@ -189,21 +189,15 @@ fn watched(path: &Path, config: &NodeConfig, options: &StartOptions) -> WatchedF
 
 /// Returns false if it failed.
 fn reload(server: &Server, path: &Path, options: &StartOptions, files: &mut WatchedFiles) -> bool {
-    let reloaded = load(path).map_err(|error| ("configuration", error.to_string())).and_then(|config| {
+    let reloaded = load(path).map_err(|error| error.to_string()).and_then(|config| {
         *files = watched(path, &config, options);
-        server.reload(&config).map_err(|error| ("certificates", error.to_string()))
+        // A mistake in one does not hold back the other, which may be a revocation.
+        let filter = ops::change_log_filter(&config.log.filter);
+        server.reload(&config).map_err(|error| error.to_string()).and(filter)
     });
     metrics::gauge!(metric::RELOAD_FAILED).set(f64::from(u8::from(reloaded.is_err())));
-    match &reloaded {
-        Ok(()) => server.health().clear(Condition::ReloadFailed),
-        Err((what, error)) => {
-            tracing::error!(%error, "failed to reload the {what}: the current certificates and revocations stay in use");
-            server.health().raise(
-                Condition::ReloadFailed,
-                format!("the changed files are not in force: {}", error.replace('\n', " ")),
-            );
-        }
-    }
+    let failure = reloaded.as_ref().err().map(|error| error.replace('\n', " "));
+    server.health().set(Condition::ReloadFailed, failure.map(|it| format!("the changed files are not in force: {it}")));
     reloaded.is_ok()
 }
 

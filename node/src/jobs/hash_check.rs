@@ -60,9 +60,6 @@ impl HashCheck {
             let listed: Vec<String> = hashes.iter().map(|(id, hash)| format!("node {id} has {hash:032x}")).collect();
             format!("the voters' state hashes differ and none has a majority: {}", listed.join(", "))
         });
-        if let Some(reason) = &disagreement {
-            tracing::error!(reason, "failed to confirm the state hash");
-        }
         node.health().set(Condition::HashesDiffer, disagreement.as_ref());
         self.disagreement = disagreement;
         let Some(hash) = majority else { return Some(()) };

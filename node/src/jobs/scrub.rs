@@ -44,8 +44,7 @@ impl Duty<RaftNode> for Scrubber {
             (self.pass, self.tests_mark) = (Some(Scrub::new(state.read().ok()?)), has_mark);
         }
         let damage = node.health().reason(Condition::StateDamaged);
-        if let Some(reason) = damage.as_ref().filter(|_| damage != self.reported) {
-            tracing::error!(reason, "this node has stopped serving");
+        if damage.is_some() && damage != self.reported {
             write_mark(node, StateStore::store_corruption_mark).await?;
         }
         self.reported = damage;

@@ -59,10 +59,7 @@ fn check_own(tls: &NodeTls, health: &Health) {
     let Err(error) = tls.check_own() else {
         return health.check(Condition::CertificateInvalid, None, &format!("valid until {}", date(expires_s)));
     };
-    let detail = format!("{error}; renew it and reload, or correct the clock");
-    if health.raise(Condition::CertificateInvalid, &detail) {
-        tracing::error!("{detail}");
-    }
+    health.raise(Condition::CertificateInvalid, format!("{error}; renew it and reload, or correct the clock"));
 }
 
 /// Subjects may name persons, so the check only counts.

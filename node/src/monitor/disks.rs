@@ -47,11 +47,6 @@ impl Duty<RaftNode> for DiskSpace {
             let reserve_bytes = reserve_bytes(self.reserve_mib, usage.size_bytes);
             let now = shortage_of(usage, reserve_bytes, shortage.is_some());
             let now = now.map(|figures| format!("the {name} directory is nearly full: {figures}"));
-            match (&*shortage, &now) {
-                (None, Some(now)) => tracing::error!(path = %path.display(), "{now}; free space or enlarge the disk"),
-                (Some(_), None) => tracing::info!("the {name} directory has enough free space again"),
-                _ => {}
-            }
             *shortage = now;
             gauge!(metric::DISK_FREE, "directory" => *name).set(usage.free_bytes as f64);
             gauge!(metric::DISK_RESERVE, "directory" => *name).set(reserve_bytes as f64);

@@ -39,7 +39,6 @@ pub(super) async fn watch(node: RaftNode, configured: &'static str) {
             "the cluster was formed for {home}, but this node is set up for {configured}; correct tls.client_cas or \
              --home-country, and restart it"
         );
-        tracing::error!("{problem}");
         node.health().raise(Condition::OtherHome, problem);
     }
 }

@@ -79,9 +79,7 @@ impl ForkWatch {
     }
 
     fn note(&self, conflict: String) {
-        if self.node.health().raise_for(Condition::ForkConflict, conflict.clone(), REMEMBERED_FOR) {
-            tracing::error!("{conflict}");
-        }
+        self.node.health().raise_for(Condition::ForkConflict, conflict, REMEMBERED_FOR);
     }
 
     fn is_past_fork(&self) -> bool {

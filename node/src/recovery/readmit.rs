@@ -127,9 +127,8 @@ impl Readmission {
         let request =
             pb::JoinRequest { node_id, name, raft_address, replaces, read_replica: !votes, ..Default::default() };
         self.audit_join(peer.clone(), &request, PROPOSED, deadline).await?;
-        join(&self.node, &request, false, deadline).await?;
+        join(&self.node, &request, false, "it asked to rejoin with new data", deadline).await?;
         self.audit_join(peer, &request, "Ok", deadline).await?;
-        tracing::warn!(node_id, replaces, "added a node that asked to join");
         Ok(pb::PeerRejoinAnswer::default())
     }
 

@@ -72,9 +72,7 @@ impl Witness<'_> {
                 later.epoch
             );
             // Not `StoreUnchecked`, which is cleared when a round is slow.
-            if self.0.health().raise(Condition::UnreportedLoss, reason) {
-                tracing::error!(epoch = later.epoch, "{reason}");
-            }
+            self.0.health().raise(Condition::UnreportedLoss, reason);
             if outages.was_out_at(later.began_ms).is_some() {
                 self.0.health().clear(Condition::StoreUnchecked);
                 return Ok(false);
@@ -108,7 +106,6 @@ impl Witness<'_> {
     pub async fn fence_rolled_back(&self) {
         self.0.health().raise(Condition::UnreportedLoss, ROLLED_BACK);
         self.0.health().clear(Condition::StoreUnchecked);
-        tracing::error!("this node does not serve: {ROLLED_BACK}");
         let (files, path) = (self.0.host().files.clone(), self.verdict_file());
         let store = move || replace_file(&*files, &path, ROLLED_BACK.as_bytes());
         if let Err(error) = self.0.host().run(Lane::Snapshot, store).await {

@@ -50,7 +50,7 @@ async fn one_survivor_is_recovered_into_a_cluster_that_refuses_the_old_members()
     wiped.kill().unwrap();
     old.kill().unwrap();
     wait_until("the status to name the lost quorum", LIMIT, || async {
-        Ok(desk.run("operator", &["status"]).data.contains("no quorum: node 2 reaches 1 of 3 voters").then_some(()))
+        Ok(desk.run("operator", &["status"]).data.contains("no quorum: node2 reaches 1 of 3 voters").then_some(()))
     })
     .await
     .unwrap();
@@ -82,7 +82,7 @@ async fn one_survivor_is_recovered_into_a_cluster_that_refuses_the_old_members()
     let (done, said) = recover(&old, &["--yes"]);
     assert!(!done && said.contains("node 2 was already recovered"), "{said}");
     old.start().unwrap();
-    old.wait_for_log("node 2 runs a restored or recovered copy").await.unwrap();
+    old.wait_for_log("node2 runs a restored or recovered copy").await.unwrap();
     let local = client.at_node(old.client_address().unwrap()).with_deadline(Duration::from_secs(2));
     // The last attempt of a call may reach its deadline before the reason arrives.
     let says_why = || async {

@@ -98,7 +98,7 @@ async fn a_cluster_forms_itself_and_its_nodes_are_added_and_replaced_by_address(
 
     // A majority of the initial members is not enough. The last one completes the cluster without any command.
     tokio::join!(started(&third), started(&first));
-    first.wait_for_log("not forming a cluster").await.unwrap();
+    first.wait_for_log("check 'formation' fails").await.unwrap();
     assert!(cluster.status(1).await.unwrap().members.is_empty());
     started(&second).await;
     cluster.wait_all_ready().await.unwrap();

@@ -83,6 +83,8 @@ pub static ROUTES: &[Route] = &[
     Route { path: "/v1/sites/put-max-age", operation: &op::PUT_MAX_AGE },
     Route { path: "/v1/sites/drain", operation: &op::DRAIN_SITE },
     Route { path: "/v1/sites/may-stop", operation: &op::MAY_STOP_TOGETHER },
+    Route { path: "/v1/observation", operation: &op::OBSERVE },
+    Route { path: "/v1/warnings/acknowledge", operation: &op::ACKNOWLEDGE_WARNINGS },
     Route { path: "/v1/expiries", operation: &op::LIST_EXPIRIES },
     Route { path: "/v1/status", operation: &op::CLUSTER_STATUS },
 ];

@@ -85,7 +85,7 @@ fn decode(method: &str, message: Bytes) -> ApiResult<Box<dyn AnyOperate>> {
         RevokeCertificateRequest PutClusterQuotaRequest CloseDecisionReviewRequest ReserveQuota
         ReportComparisonRequest UndoRequest PutChangeLimitRequest RevertRequest DraftChangeRequest
         PutApprovalRuleRequest PutCallerRequest PutOfficerPolicyRequest PutMaxAgeRequest DrainSiteRequest
-        AcceptAuditGapRequest NameOfficer
+        AcceptAuditGapRequest NameOfficer AcknowledgeWarningsRequest
     }
     Err(ApiError::new(ErrorCode::Unimplemented, "this call cannot be forwarded"))
 }

@@ -269,6 +269,8 @@ public_requests! {
     ListSitesRequest;
     PutMaxAgeRequest;
     DrainSiteRequest;
+    ObservationRequest;
+    AcknowledgeWarningsRequest;
     AccessReportRequest;
     RevokeCertificateRequest;
     ListRevocationsRequest;

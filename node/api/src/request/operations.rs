@@ -222,6 +222,8 @@ operations! {
     DRAIN_SITE = "SiteService"/"Drain", "drain-site", Kind::Write, OPERATOR;
     MAY_STOP_TOGETHER = "SiteService"/"MayStopTogether", "may-stop-together", BOUNDED, OPERATOR;
     DEMOTE = "SiteService"/"Demote", "demote", Kind::KeyedWrite, OPERATOR;
+    OBSERVE = "ObservationService"/"Get", "observe", BOUNDED, OPERATOR;
+    ACKNOWLEDGE_WARNINGS = "ObservationService"/"AcknowledgeWarnings", "acknowledge-warnings", Kind::Write, OPERATOR;
     ACCESS_REPORT = "AccessService"/"Report", "access-report", BOUNDED, OPERATOR;
     FINALISE_UPGRADE = "UpgradeService"/"FinaliseUpgrade", "finalise-upgrade", Kind::KeyedWrite, OPERATOR;
 }

@@ -80,7 +80,7 @@ admin_answers! {
     InitResponse StatusResponse JoinResponse MembershipResponse TransferLeaderResponse TriggerSnapshotResponse
     SetTimeResponse Versions FinaliseUpgradeResponse AcceptLossResponse RevokedCertificates MayStopResponse
     BeginBackupResponse AwaitBackupResponse ReadBackupResponse EndBackupResponse DiagnosticsResponse AccessReport
-    MayStopTogetherResponse
+    MayStopTogetherResponse Observation
 }
 
 impl Api {

@@ -14,6 +14,7 @@ pub(super) mod hits;
 mod inbox;
 mod maintenance;
 pub(super) mod multiplex;
+mod observation;
 mod recovery;
 pub(super) mod rules;
 pub(super) mod search;

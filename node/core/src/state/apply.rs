@@ -164,6 +164,9 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         Command::Unlink { id } => links::unlink(step, id),
         Command::Exchange(command) => super::exchange::execute(step, *command),
         Command::Site(command) => super::sites::execute(step, *command),
+        Command::AcknowledgeWarnings { check, acknowledgement } => {
+            super::warnings::acknowledge(step, check, acknowledgement)
+        }
         Command::Due => due::earliest(step),
         Command::DueFirst { keys } => due::first(step, keys),
         Command::Audited { command, .. } | Command::InRun { command, .. } | Command::Prepared { command, .. } => {

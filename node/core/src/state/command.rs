@@ -242,6 +242,8 @@ pub enum Command {
     AcceptAuditGap { hash: [u8; 32], acceptance: Vec<u8> },
     /// Stores the readable name of a verified officer. Feature version 5.
     NameOfficer { verified_by: String, officer: String, name: String },
+    /// Replaces the acknowledgement of a check's warnings. Feature version 5.
+    AcknowledgeWarnings { check: String, acknowledgement: Option<super::warnings::Acknowledgement> },
 }
 
 impl Command {

@@ -344,6 +344,8 @@ pub(super) const ADDED_CALLERS: &[u8] = b"added callers/";
 pub(super) const SITES: &[u8] = b"sites";
 /// In `Rules`: a list of `sites::Report`.
 pub(super) const UNCHECKED_SEARCHES: &[u8] = b"unchecked searches";
+/// In `Rules`: `warnings::Acknowledgements`.
+pub(super) const ACKNOWLEDGED_WARNINGS: &[u8] = b"acknowledged warnings";
 /// In `Rules`: `pb::OfficerPolicy`; absent = none.
 pub(super) const OFFICER_POLICY: &[u8] = b"officer policy";
 /// In `Rules`: the number of changes of those two; absent = 0.

@@ -57,6 +57,8 @@ pub const APPROVAL_LEVEL: u32 = 5;
 pub const CALLERS_LEVEL: u32 = 5;
 /// The feature version that introduced the settings of sites.
 pub const SITES_LEVEL: u32 = 5;
+/// The feature version from which a warning can be acknowledged.
+pub const WARNINGS_LEVEL: u32 = 5;
 /// The feature version that introduced prepared commands, groups, and one deduplication time key per entry.
 pub(super) const GROUPS_LEVEL: u32 = 5;
 /// The feature version that introduced accepted audit gaps, officers' names and pinned anchors.
@@ -146,6 +148,7 @@ impl Command {
             Self::PutApprovalRule { .. } | Self::DraftChange { .. } => APPROVAL_LEVEL,
             Self::PutCaller { .. } | Self::PutOfficerPolicy { .. } => CALLERS_LEVEL,
             Self::Site(_) => SITES_LEVEL,
+            Self::AcknowledgeWarnings { .. } => WARNINGS_LEVEL,
             Self::Prepared { .. } | Self::Group { .. } => GROUPS_LEVEL,
             Self::AcceptAuditGap { .. } | Self::NameOfficer { .. } => AUDIT_REVIEW_LEVEL,
             Self::DueFirst { .. } => DUE_FIRST_LEVEL,

@@ -53,6 +53,8 @@ mod submitters;
 #[cfg(test)]
 mod tests;
 mod view;
+#[doc(hidden)]
+pub mod warnings;
 pub mod withdrawals;
 mod writer;
 
@@ -85,6 +87,7 @@ pub use level::{
     AGREEMENT_DUTIES_LEVEL, APPROVAL_LEVEL, AUDIT_REVIEW_LEVEL, CALLERS_LEVEL, CLUSTER_QUOTA_LEVEL, COMMAND_LEVEL,
     EXCHANGE_LEVEL, OUTBOX_LEVEL, OWNERS_RECORD_LEVEL, RESTRICTIONS_LEVEL, REVERT_LEVEL, RUNS_LEVEL, SITES_LEVEL,
     SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL, read_command_level,
+WARNINGS_LEVEL,
 };
 pub use loss::{Loss, has_changed_after, read_loss};
 pub use meta::Meta;

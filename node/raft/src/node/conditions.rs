@@ -72,7 +72,10 @@ impl RaftNode {
 
         let link = |id| match self.0.delivery.starves(id) {
             true => (id, true, "it receives heartbeats, but no entries; the link may drop large packets".into()),
-            false => (id, !peers.reachable(id), peers.last_fault(id)),
+            false => match (peers.reachable(id), peers.last_fault(id)) {
+                (false, fault) if fault.is_empty() => (id, true, "there is no connection".into()),
+                (is_reachable, fault) => (id, !is_reachable, fault),
+            },
         };
         health.report_members(Condition::MemberUnreachable, self.other_members().into_iter().map(link).collect());
         let skew =

@@ -147,9 +147,7 @@ impl SnapshotSender {
     /// Tells of damage on this node's disk, and gives the words for it.
     fn damaged(&self, what: &str) -> String {
         let reason = format!("this node's snapshot is corrupt on disk ({what}): {WAY_OUT}");
-        if self.health.raise(Condition::SnapshotDamaged, &reason) {
-            tracing::error!("{reason}");
-        }
+        self.health.raise(Condition::SnapshotDamaged, &reason);
         reason
     }
 }

@@ -42,7 +42,7 @@ pub enum HelloError {
     OtherCluster { node_id: NodeId, theirs: String, ours: String },
     #[error("the certificate is for node {certificate}, but the handshake is from node {hello}")]
     OtherCertificate { certificate: NodeId, hello: NodeId },
-    #[error("expected node {meant}, but reached node {reached}; check the Raft address")]
+    #[error("expected the Raft id {meant}, but reached {reached}; check the Raft address")]
     WrongNode { meant: NodeId, reached: NodeId },
     #[error(
         "node {node_id} has data directory {theirs}, but the membership expects {expected}: its disk was wiped or \

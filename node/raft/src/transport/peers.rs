@@ -448,7 +448,7 @@ impl Inner {
                     }
                     up.send_replace(None);
                     drop(driver);
-                    tracing::info!(node_id, ?kind, "lost the connection to a peer");
+                    tracing::debug!(node_id, ?kind, "lost the connection to a peer");
                 }
                 Err(reason) => {
                     failures += 1;
@@ -456,7 +456,7 @@ impl Inner {
                     let mut last = state.last_fault.lock().expect("held for these lines only");
                     // Two addresses that fail in turn are logged once each.
                     if *last != reason && (failures <= 2 || node.raft_address == last_address) {
-                        tracing::warn!(node_id, ?kind, reason, "cannot connect to a peer");
+                        tracing::warn!(peer = node.name, node_id, reason, "cannot connect to a peer");
                     }
                     *last = reason;
                     last_address = node.raft_address;

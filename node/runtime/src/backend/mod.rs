@@ -529,6 +529,10 @@ pub trait AdminBackend: Send + Sync + 'static {
     ) -> BoxFuture<'_, Result<pb::MayStopTogetherResponse, AdminError>> {
         Box::pin(async { Err(AdminError::Refused("this node knows no sites".into())) })
     }
+    /// This node's newest events, its links and its warnings.
+    fn observe(&self, _asked: &pb::ObservationRequest) -> Result<pb::Observation, AdminError> {
+        Err(AdminError::Refused("this node keeps no events".into()))
+    }
     /// Makes a voter a read replica.
     fn demote(&self, node_id: u64, _deadline: Deadline) -> BoxFuture<'_, Result<pb::MembershipResponse, AdminError>> {
         Box::pin(async move { Err(AdminError::UnknownNode(node_id)) })

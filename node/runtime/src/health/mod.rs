@@ -2,8 +2,10 @@
 //!
 //! * `table`: every [`Condition`], with its check and its effects
 //! * `registry`: the conditions that are raised now. Detectors raise and clear them; all other code asks for an effect.
+//! * `journal`: the events, which are the changes of conditions, readiness, leader and membership
 //! * `supervisor`: starts, restarts and stops every long-lived [`Task`]
 
+mod journal;
 mod registry;
 mod supervisor;
 mod table;

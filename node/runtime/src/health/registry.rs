@@ -9,11 +9,20 @@ use std::{
     time::Duration,
 };
 
-use alert_core::pb::Check;
+use alert_core::{
+    alert::time::from_ms,
+    pb::{self, Check},
+    state::warnings::{Acknowledgement, Acknowledgements},
+};
+use alert_proto::NodeNames;
 use parking_lot::Mutex;
 use tokio::{sync::watch, time::Instant};
 
-use super::{Condition, Effect, supervisor::Supervisor};
+use super::{
+    Condition, Effect,
+    journal::{Journal, Subject, check_name},
+    supervisor::Supervisor,
+};
 
 /// A load balancer that checks less often would not notice a drain in time.
 const POLL_GAP_MAX: Duration = Duration::from_millis(2500);
@@ -46,6 +55,9 @@ pub struct Health(pub(super) Arc<Shared>);
 #[derive(Debug, Default)]
 pub(super) struct Shared {
     findings: Mutex<Findings>,
+    /// These two are locked after `findings`.
+    journal: Mutex<Journal>,
+    acknowledgements: Mutex<Acknowledgements>,
     /// One bit for each raised condition.
     raised: [AtomicU64; 2],
     /// One bit for each of their effects.
@@ -59,14 +71,23 @@ pub(super) struct Shared {
     pub supervisor: Supervisor,
 }
 
-/// By condition and member. The member is 0 for a condition of this node.
-type Findings = BTreeMap<(Condition, u64), Finding>;
+type Findings = BTreeMap<Subject, Finding>;
 
 #[derive(Debug)]
 struct Finding {
     is_raised: bool,
     detail: String,
     expires: Option<Instant>,
+}
+
+impl Finding {
+    fn is_warning(&self, condition: Condition) -> bool {
+        self.is_raised && condition.effects().contains(&Effect::Warn)
+    }
+
+    fn acknowledgement<'a>(&self, condition: Condition, all: &'a Acknowledgements) -> Option<&'a Acknowledgement> {
+        all.get(condition.check()).filter(|it| self.is_warning(condition) && it.texts.contains(&self.detail))
+    }
 }
 
 impl Health {
@@ -201,13 +222,47 @@ impl Health {
     /// True unless the process must exit, with the checks that decide that.
     pub fn live(&self) -> (bool, Vec<Check>) {
         let all = self.0.findings.lock();
-        (!self.has(Effect::Exit), checks(&all, Effect::Exit.mask()))
+        (!self.has(Effect::Exit), checks(&all, Effect::Exit.mask(), &Acknowledgements::new()))
     }
 
     /// The readiness, with all checks. A node is not ready before its first check.
     pub fn ready(&self) -> (bool, Vec<Check>) {
         let all = self.0.findings.lock();
-        (*self.0.is_ready.borrow(), checks(&all, u128::MAX))
+        (*self.0.is_ready.borrow(), checks(&all, u128::MAX, &self.0.acknowledgements.lock()))
+    }
+
+    /// Sets the acknowledgements that are in force.
+    #[doc(hidden)]
+    pub fn set_acknowledgements(&self, in_force: Acknowledgements) {
+        *self.0.acknowledgements.lock() = in_force;
+    }
+
+    /// Sets the names by which events call the members.
+    #[doc(hidden)]
+    pub fn set_names(&self, names: NodeNames) {
+        self.0.journal.lock().names = names;
+    }
+
+    /// Logs and keeps an event that is no condition. "node 7" in its texts becomes that member's name.
+    #[doc(hidden)]
+    pub fn record(&self, kind: pb::NodeEventKind, summary: &str, cause: &str) {
+        self.0.journal.lock().record(kind, summary, cause);
+    }
+
+    /// The warnings and the newest events.
+    #[doc(hidden)]
+    pub fn observation(&self, now_ms: u64, asked: &pb::ObservationRequest) -> pb::Observation {
+        let (all, acknowledgements) = (self.0.findings.lock(), self.0.acknowledgements.lock());
+        let warnings = all.iter().filter(|(subject, it)| it.is_warning(subject.0)).map(|(subject, it)| {
+            let acknowledgement = it.acknowledgement(subject.0, &acknowledgements);
+            pb::NodeWarning {
+                check: check_name(*subject),
+                text: it.detail.clone(),
+                acknowledged_until: acknowledgement.map(|it| from_ms(it.until_ms)),
+                reason: acknowledgement.map(|it| it.reason.clone()).unwrap_or_default(),
+            }
+        });
+        pb::Observation { warnings: warnings.collect(), ..self.0.journal.lock().observation(now_ms, asked) }
     }
 
     /// The readiness, as it changes.
@@ -277,20 +332,44 @@ impl Health {
             Readiness::Unable
         };
         self.0.readiness.send_if_modified(|before| std::mem::replace(before, readiness) != readiness);
+        if !all.is_empty() {
+            report_changes(&mut self.0.journal.lock(), &all, raised, readiness);
+        }
         result
     }
 }
 
+fn report_changes(journal: &mut Journal, all: &Findings, raised: u128, readiness: Readiness) {
+    // The readiness tells of a start or a stop, and says enough.
+    let implied = if raised & Condition::IN_TRANSITION == 0 { 0 } else { Condition::ORDINARY };
+    let findings = || all.iter().filter(|(_, it)| it.is_raised);
+    for (subject, finding) in findings().filter(|(subject, _)| subject.0.bit() & implied == 0) {
+        journal.note_raised(*subject, &finding.detail);
+    }
+    let ended = journal.note_ended(|subject| all.get(subject).map(|it| it.is_raised));
+    journal.note_readiness(readiness, || {
+        let lowers = |condition: Condition| condition.bit() & (Effect::Unready.mask() | Condition::Stale.bit()) != 0;
+        match (findings().find(|(subject, _)| lowers(subject.0)), ended) {
+            (Some((_, finding)), _) => finding.detail.clone(),
+            (None, Some(subject)) => format!("check '{}' was the last to recover", check_name(subject)),
+            (None, None) => "the start is complete".into(),
+        }
+    });
+}
+
 /// Conditions with the same check share it. It has the worst result, with the reason of each failure.
-fn checks(all: &Findings, mask: u128) -> Vec<Check> {
+fn checks(all: &Findings, mask: u128, acknowledgements: &Acknowledgements) -> Vec<Check> {
     let mut checks: Vec<Check> = Vec::new();
-    for ((condition, member), finding) in all.iter().filter(|(key, _)| key.0.bit() & mask != 0) {
-        let name = condition.check().replace('N', &member.to_string());
-        let own = match finding.is_raised && condition.effects().contains(&Effect::Warn) {
+    for (subject, finding) in all.iter().filter(|(key, _)| key.0.bit() & mask != 0) {
+        let name = check_name(*subject);
+        let is_acknowledged = finding.acknowledgement(subject.0, acknowledgements).is_some();
+        let own = match finding.is_warning(subject.0) {
+            true if is_acknowledged => Check { name, ok: true, detail: format!("{} (acknowledged)", finding.detail) },
             true => Check::warn(&name, &finding.detail),
             false => Check { name, ok: !finding.is_raised, detail: finding.detail.clone() },
         };
         match checks.iter_mut().find(|check| check.name == own.name) {
+            Some(same) if same.warning().is_some() && is_acknowledged => {}
             Some(same) if same.ok && finding.is_raised => *same = own,
             Some(same) if !own.ok && !same.detail.contains(&own.detail) => same.detail += &format!("; {}", own.detail),
             Some(_) => {}

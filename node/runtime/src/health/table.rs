@@ -173,6 +173,21 @@ impl Condition {
         1 << self as u32
     }
 
+    /// The failures of every start, stop or failover. They are no errors in the log.
+    pub(super) const ORDINARY: u128 = Self::IN_TRANSITION
+        | Self::NoLeader.bit()
+        | Self::NoReads.bit()
+        | Self::StoreUnchecked.bit()
+        | Self::CutOff.bit()
+        | Self::QuorumLate.bit()
+        | Self::AwaitsPromotion.bit()
+        | Self::FormationWaits.bit()
+        | Self::RejoinWaits.bit()
+        | Self::StopDelayed.bit()
+        | Self::MemberUnreachable.bit();
+
+    pub(super) const IN_TRANSITION: u128 = Self::Starting.bit() | Self::Stopping.bit();
+
     /// The causes of unreadiness that leave a node able to serve older data.
     pub(super) const STALE_ONLY: u128 =
         Self::NoLeader.bit() | Self::CutOff.bit() | Self::NoReads.bit() | Self::StoreUnchecked.bit();

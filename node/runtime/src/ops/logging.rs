@@ -1,9 +1,12 @@
 //! Logs: text for people, JSON for machines, to standard error.
 
-use std::{thread, time::Duration};
+use std::{sync::OnceLock, thread, time::Duration};
 
 use alert_cluster_config::node::LogFormat;
-use tracing_subscriber::{EnvFilter, filter::LevelFilter, fmt, layer::SubscriberExt, util::SubscriberInitExt};
+use parking_lot::Mutex;
+use tracing_subscriber::{
+    EnvFilter, Registry, filter::LevelFilter, fmt, layer::SubscriberExt, reload, util::SubscriberInitExt,
+};
 
 use super::{
     repeats::{self, Repeats},
@@ -25,6 +28,9 @@ const MOVED_TARGETS: [(&str, &str); 8] = [
     ("alert_node::seam", "alert_runtime::seam"),
 ];
 
+/// The process's filter, and the text that it was read from.
+static FILTER: OnceLock<(reload::Handle<EnvFilter, Registry>, Mutex<String>)> = OnceLock::new();
+
 /// Reads the filter of a configuration.
 pub fn log_filter(filter: &str) -> Result<EnvFilter, String> {
     // A word that is no level would be taken for the name of a module, and all others would be silent.
@@ -35,7 +41,20 @@ pub fn log_filter(filter: &str) -> Result<EnvFilter, String> {
              alert_node=debug for one module"
         ));
     }
-    EnvFilter::try_new(with_moved_targets(filter)).map_err(|error| format!("log filter '{filter}': {error}"))
+    let directives = with_moved_targets(&without_library_internals(filter));
+    EnvFilter::try_new(directives).map_err(|error| format!("log filter '{filter}': {error}"))
+}
+
+/// Up to `info`, a plain level leaves out openraft, whose every retry is a warning, and other libraries' progress. A
+/// directive that names a library still applies, because the later one wins.
+fn without_library_internals(filter: &str) -> String {
+    match filter.rsplit(',').find_map(|part| part.parse::<LevelFilter>().ok()) {
+        Some(level) if level <= LevelFilter::INFO => {
+            let defaults = format!("{},openraft=off,alert={level},security={level}", level.min(LevelFilter::WARN));
+            filter.split(',').filter(|part| part.contains('=')).fold(defaults, |all, part| all + "," + part)
+        }
+        _ => filter.into(),
+    }
 }
 
 /// Repeats each directive about `alert_node` for the crates that its path covers.
@@ -61,7 +80,9 @@ fn with_moved_targets(filter: &str) -> String {
 
 /// Starts logging for the process. `filter` is a directive such as `info` or `alert_node=debug,openraft=warn`.
 pub fn init_logging(format: LogFormat, filter: &str) -> Result<(), String> {
-    let registry = tracing_subscriber::registry().with(log_filter(filter)?).with(Repeats);
+    let (filter_layer, handle) = reload::Layer::new(log_filter(filter)?);
+    FILTER.get_or_init(|| (handle, Mutex::new(filter.into())));
+    let registry = tracing_subscriber::registry().with(filter_layer).with(Repeats);
     let layer = fmt::layer().with_writer(|| QueuedStderr);
     match format {
         LogFormat::Text => registry.with(layer.with_ansi(false)).try_init(),
@@ -71,6 +92,21 @@ pub fn init_logging(format: LogFormat, filter: &str) -> Result<(), String> {
     let reporter = thread::Builder::new().name("alert-logging".into());
     let started = stderr::start().and_then(|()| reporter.spawn(report_omitted_lines));
     started.map(drop).map_err(|error| format!("failed to start logging: {error}"))
+}
+
+/// Replaces the filter of [`init_logging`].
+#[doc(hidden)]
+pub fn change_log_filter(filter: &str) -> Result<(), String> {
+    let Some((handle, current)) = FILTER.get().filter(|(_, current)| *current.lock() != filter) else { return Ok(()) };
+    let parsed = log_filter(filter)?;
+    // The line is written under whichever filter lets it through.
+    let was_logged = tracing::enabled!(tracing::Level::INFO);
+    let log = || tracing::info!(filter, "changed the log filter");
+    was_logged.then(log);
+    handle.reload(parsed).map_err(|error| format!("failed to change the log filter: {error}"))?;
+    (!was_logged).then(log);
+    *current.lock() = filter.into();
+    Ok(())
 }
 
 /// Writes the lines that are still queued, and then `last_line`. Call it before the process exits. It returns within
@@ -115,6 +151,25 @@ mod tests {
         assert_eq!(debugged("alert_node::raft=warn,alert_node=debug"), [true, false, false, true, false]);
         assert_eq!(debugged("alert_raft=warn,alert_node=debug"), [true, false, false, true, false]);
         assert_eq!(debugged("debug,alert_node::net=off"), [true, true, true, false, true]);
+    }
+
+    #[test]
+    fn library_internals_are_off_unless_they_are_asked_for() {
+        let logged = |filter| {
+            with_default(tracing_subscriber::registry().with(log_filter(filter).unwrap()), || {
+                [
+                    enabled!(target: "alert_raft::read", Level::INFO),
+                    enabled!(target: "security", Level::INFO),
+                    enabled!(target: "object_store", Level::WARN),
+                    enabled!(target: "object_store", Level::INFO),
+                    enabled!(target: "openraft::replication", Level::ERROR),
+                ]
+            })
+        };
+        assert_eq!(logged("info"), [true, true, true, false, false]);
+        assert_eq!(logged("warn"), [false, false, true, false, false]);
+        assert_eq!(logged("openraft=warn,info,security=off"), [true, false, true, false, true]);
+        assert_eq!((logged("debug"), logged("off")), ([true; 5], [false; 5]));
     }
 
     #[test]

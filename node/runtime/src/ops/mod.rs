@@ -16,6 +16,8 @@ mod stderr;
 pub mod systemd;
 pub mod trace;
 
+#[doc(hidden)]
+pub use logging::change_log_filter;
 pub use logging::{finish_logging, init_logging, log_filter};
 pub use server::{OpsServer, install_recorder};
 

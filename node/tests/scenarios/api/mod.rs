@@ -7,6 +7,7 @@ mod cluster;
 mod conditions;
 mod copies;
 mod levels;
+mod observation;
 mod older;
 mod promise;
 mod sites;

@@ -144,6 +144,14 @@ fn commands() -> Vec<Command> {
         Command::Group { commands: vec![Command::Import { id, alert: vec![1, 2], line_hash: 3 }] },
         Command::AcceptAuditGap { hash: [7; 32], acceptance: vec![1, 2] },
         Command::NameOfficer { verified_by: text("v"), officer: text("a"), name: text("b") },
+        Command::AcknowledgeWarnings {
+            check: text("a"),
+            acknowledgement: Some(crate::state::warnings::Acknowledgement {
+                texts: [text("b")].into(),
+                until_ms: 300,
+                reason: note(),
+            }),
+        },
     ]
 }
 

@@ -32,6 +32,7 @@ impl Command {
                 SiteCommand::ReportUnchecked(_) => Keeps("report unchecked searches"),
                 SiteCommand::Drain { .. } | SiteCommand::Demote { .. } => Keeps("drain a site or demote a voter"),
             },
+            Self::AcknowledgeWarnings { .. } => Keeps("acknowledge a warning"),
             Self::Erase { .. } => Erases,
             Self::WithdrawConsent { .. } => MayWithdraw("withdraw consent"),
             Self::Import { .. } => MayWithdraw("import line"),

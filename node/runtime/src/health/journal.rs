@@ -1,0 +1,159 @@
+//! The node's events. Each is one line in the log, and the newest are kept for `alertctl cluster events`.
+
+use std::{
+    collections::{BTreeMap, VecDeque},
+    time::Duration,
+};
+
+use alert_core::{
+    alert::time::from_ms,
+    pb::{self, NodeEventKind},
+};
+use alert_proto::NodeNames;
+use tokio::time::Instant;
+use tracing::Level;
+
+use super::{Condition, Effect, Readiness};
+
+const EVENTS_MAX: usize = 1000;
+/// A lasting condition is reported again with another cause, but only this often.
+const CAUSES_MAX: usize = 4;
+/// See `ObservationRequest.with_brief_events`.
+const BRIEF: Duration = Duration::from_secs(5);
+/// A filter about `alert_node` covers it.
+const TARGET: &str = "alert_node::events";
+
+/// A condition, and the member that it is about or 0.
+pub(super) type Subject = (Condition, u64);
+
+#[derive(Debug)]
+pub(super) struct Journal {
+    pub names: NodeNames,
+    events: VecDeque<Kept>,
+    /// The start, or the time of the last event that was dropped.
+    complete_since: Instant,
+    reported: BTreeMap<Subject, Reported>,
+    readiness: Option<Readiness>,
+}
+
+#[derive(Debug)]
+struct Kept {
+    at: Instant,
+    event: pb::NodeEvent,
+    subject: Option<Subject>,
+    is_brief: bool,
+}
+
+/// A condition that is raised.
+#[derive(Debug)]
+struct Reported {
+    since: Instant,
+    /// Its check. A member may have lost its name when the condition ends.
+    check: String,
+    /// Without their figures.
+    causes: Vec<String>,
+}
+
+impl Default for Journal {
+    fn default() -> Self {
+        let (names, events, reported) = Default::default();
+        Self { names, events, complete_since: Instant::now(), reported, readiness: None }
+    }
+}
+
+impl Journal {
+    pub fn record(&mut self, kind: NodeEventKind, summary: &str, cause: &str) {
+        self.keep(kind, Level::INFO, summary, cause);
+    }
+
+    fn keep(&mut self, kind: NodeEventKind, level: Level, summary: &str, cause: &str) -> &mut Kept {
+        let [summary, cause] = [summary, cause].map(|text| self.names.in_text(text).replace('\n', " "));
+        let line = if cause.is_empty() { summary.clone() } else { format!("{summary}: {cause}") };
+        let event = kind.as_str_name().trim_start_matches("NODE_EVENT_KIND_").to_lowercase();
+        // An event belongs to the node, not to the call that noticed it.
+        match level {
+            Level::ERROR => tracing::error!(target: TARGET, parent: None, event, "{line}"),
+            Level::WARN => tracing::warn!(target: TARGET, parent: None, event, "{line}"),
+            _ => tracing::info!(target: TARGET, parent: None, event, "{line}"),
+        }
+        if let Some(dropped) = (self.events.len() == EVENTS_MAX).then(|| self.events.pop_front()).flatten() {
+            self.complete_since = dropped.at;
+        }
+        let event = pb::NodeEvent { time: None, kind: kind.into(), summary, cause };
+        self.events.push_back_mut(Kept { at: Instant::now(), event, subject: None, is_brief: false })
+    }
+
+    /// Reports a raised condition, unless it was reported with this cause. Causes that differ in figures are the same.
+    pub fn note_raised(&mut self, subject: Subject, cause: &str) {
+        let words = || cause.chars().filter(|it| !it.is_ascii_digit());
+        let new =
+            || Reported { since: Instant::now(), check: self.names.in_text(&check_name(subject)), causes: Vec::new() };
+        let causes = &mut self.reported.entry(subject).or_insert_with(new).causes;
+        if causes.len() == CAUSES_MAX || causes.iter().any(|known| known.chars().eq(words())) {
+            return;
+        }
+        causes.push(words().collect());
+        let verb = if subject.0.effects().contains(&Effect::Warn) { "warns" } else { "fails" };
+        let summary = format!("check '{}' {verb}", check_name(subject));
+        self.keep(NodeEventKind::Condition, level(subject.0), &summary, cause).subject = Some(subject);
+    }
+
+    /// Reports the conditions that are no longer raised, and returns the last. `is_raised` is `None` for one that is no
+    /// longer listed.
+    pub fn note_ended(&mut self, is_raised: impl Fn(&Subject) -> Option<bool>) -> Option<Subject> {
+        let mut last = None;
+        while let Some(subject) = self.reported.keys().copied().find(|it| is_raised(it) != Some(true)) {
+            let Reported { since, check, .. } = self.reported.remove(&subject)?;
+            let is_brief = since.elapsed() < BRIEF && level(subject.0) != Level::ERROR;
+            let own = self.events.iter_mut().rev().take_while(|it| it.at >= since);
+            own.filter(|it| it.subject == Some(subject)).for_each(|it| it.is_brief = is_brief);
+            // Several conditions may share a check.
+            let others = self.reported.keys().any(|other| check_name(*other) == check_name(subject));
+            let verb = match (others, subject.1 != 0 && is_raised(&subject).is_none()) {
+                (true, _) => "has one problem fewer",
+                (_, true) => "no longer applies",
+                _ => "passes again",
+            };
+            self.keep(NodeEventKind::Condition, Level::INFO, &format!("check '{check}' {verb}"), "").is_brief =
+                is_brief;
+            last = Some(subject);
+        }
+        last
+    }
+
+    /// Reports a change of readiness.
+    pub fn note_readiness(&mut self, readiness: Readiness, cause: impl FnOnce() -> String) {
+        let (summary, level) = match (self.readiness.replace(readiness), readiness) {
+            (Some(before), now) if before == now => return,
+            (_, Readiness::Fresh) => ("ready", Level::INFO),
+            (_, Readiness::Stale) => ("ready only for older data", Level::WARN),
+            (None, Readiness::Unable) => ("starting", Level::INFO),
+            (_, Readiness::Unable) => ("not ready", Level::WARN),
+        };
+        self.keep(NodeEventKind::Readiness, level, summary, &cause());
+    }
+
+    /// The newest events, with their times counted back from `now_ms`.
+    pub fn observation(&self, now_ms: u64, asked: &pb::ObservationRequest) -> pb::Observation {
+        let now = Instant::now();
+        let time =
+            |at: Instant| Some(from_ms(Duration::from_millis(now_ms).saturating_sub(now - at).as_millis() as u64));
+        let is_wanted = |it: &&Kept| asked.with_brief_events || !it.is_brief;
+        let mut wanted = self.events.iter().rev().filter(is_wanted);
+        let newest = wanted.by_ref().take(asked.events_max as usize);
+        let mut events = Vec::from_iter(newest.map(|it| pb::NodeEvent { time: time(it.at), ..it.event.clone() }));
+        events.reverse();
+        let since = wanted.next().map_or(self.complete_since, |omitted| omitted.at);
+        let brief_events = self.events.iter().filter(|it| it.at >= since && !is_wanted(it)).count() as u32;
+        pb::Observation { now: time(now), events, events_since: time(since), brief_events, ..Default::default() }
+    }
+}
+
+fn level(condition: Condition) -> Level {
+    let is_mild = condition.effects().contains(&Effect::Warn) || condition.bit() & Condition::ORDINARY != 0;
+    if is_mild { Level::WARN } else { Level::ERROR }
+}
+
+pub(super) fn check_name((condition, member): Subject) -> String {
+    condition.check().replace('N', &member.to_string())
+}
