@@ -197,7 +197,7 @@ pub enum Command {
     Statistics(command::statistics::Statistics),
     /// Show the nodes of the cluster and their health.
     Status(command::status::Status),
-    /// Bootstrap the cluster and change its membership.
+    /// Show the cluster's events and links, bootstrap it, and change its membership.
     Cluster(command::cluster::Cluster),
     /// Show the sites, set their maximum age of data, and take one out of leadership.
     Site(command::site::Site),

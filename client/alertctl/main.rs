@@ -15,9 +15,11 @@ mod countries;
 mod deliveries;
 mod exit;
 mod files;
+mod help;
 mod inbox;
 mod input;
 mod limits;
+mod observation;
 mod output;
 mod preview;
 mod sync;
@@ -26,7 +28,7 @@ mod whoami;
 use std::{io::IsTerminal, process::ExitCode};
 
 use alert_client::{AlertClient, ClientConfig, Gaps, TraceContext, present};
-use clap::Parser;
+use clap::FromArgMatches;
 use tracing_subscriber::EnvFilter;
 
 use crate::{
@@ -47,6 +49,11 @@ struct App {
 }
 
 impl App {
+    /// Names the nodes in a text about the cluster, as far as the client has learnt their names.
+    fn with_names(&self, text: &str) -> String {
+        observation::names(self.client.topology_view().topology().map_or(&[], |it| &it.nodes)).in_text(text)
+    }
+
     /// The cluster's country. A cluster from before 0.3.0 is the United Kingdom's.
     async fn home(&self) -> Result<String, Failure> {
         let response = command::exchange::if_supported(self.client.exchange(Default::default()).await)?;
@@ -57,7 +64,7 @@ impl App {
 fn main() -> ExitCode {
     alert_cluster_config::record_commit!();
     alert_cluster_config::manual::write_if_asked::<Cli>("alertctl");
-    let cli = Cli::parse();
+    let cli = Cli::from_arg_matches(&help::command().get_matches()).unwrap_or_else(|error| error.exit());
     let filter = if cli.global.verbose { "alert_client=debug" } else { "warn" };
     tracing_subscriber::fmt()
         .with_env_filter(EnvFilter::try_from_default_env().unwrap_or_else(|_| EnvFilter::new(filter)))
@@ -118,11 +125,13 @@ async fn run(cli: Cli) -> Result<Exit, Failure> {
         _ => None,
     };
     let (client, gaps) = if exit_with_gaps.is_some() { client.with_gaps() } else { (client, Gaps::default()) };
-    let exit = dispatch(
-        App { client, config, output, yes: cli.global.yes, has_officer_token: cli.global.officer_token.is_some() },
-        cli.command,
-    )
-    .await?;
+    let has_officer_token = cli.global.officer_token.is_some();
+    let is_about_nodes = matches!(cli.command, Command::Status(_) | Command::Cluster(_) | Command::Site(_));
+    let app = App { client, config, output, yes: cli.global.yes, has_officer_token };
+    let exit = dispatch(app.clone(), cli.command).await.map_err(|failure| match is_about_nodes {
+        true => Failure { message: app.with_names(&failure.message), ..failure },
+        false => failure,
+    })?;
     let gaps = gaps.take();
     if gaps.is_empty() {
         return Ok(exit);

@@ -14,7 +14,7 @@ use alert_client::{
     present::{escaped, one_line},
 };
 use alert_proto::reflect::Reflect;
-use comfy_table::{ContentArrangement, Table, presets};
+use comfy_table::{ColumnConstraint, ContentArrangement, Table, Width, presets};
 
 use crate::{cli::Format, exit::Failure};
 
@@ -74,8 +74,46 @@ pub fn broken_pipe(error: io::Error) -> io::Result<()> {
     Err(error)
 }
 
-/// A table with a head line, as wide as its content.
+/// A table with a head line. It fits a terminal; in a pipe or a file, each row is one line.
 pub fn table<const N: usize>(head: [&str; N], rows: impl IntoIterator<Item = [String; N]>) -> String {
+    match Table::new().width().filter(|width| *width > 0) {
+        Some(width) => fitted(head, &Vec::from_iter(rows), width),
+        None => unwrapped(head, rows),
+    }
+}
+
+/// Wraps cells between words, so that ids can be copied. If that is not enough, each row becomes a list of its cells.
+fn fitted<const N: usize>(head: [&str; N], rows: &[[String; N]], width: u16) -> String {
+    /// Longer than an alert's id.
+    const WORD_MAX: usize = 40;
+    /// The least widths of a column of phrases: one that reads well, and one that still reads.
+    const PHRASE_MIN: [usize; 2] = [24, 12];
+    let plain = unwrapped(head, rows.iter().cloned());
+    if rows.is_empty() || plain.lines().all(|line| line.chars().count() <= width.into()) {
+        return plain;
+    }
+    let columns = |phrase_min: usize| -> [usize; N] {
+        let needed = |cell: &str| {
+            let word = cell.split(' ').map(|word| word.chars().count()).max().unwrap_or_default();
+            word.min(WORD_MAX).max(cell.chars().count().min(phrase_min)) + 2
+        };
+        std::array::from_fn(|at| rows.iter().map(|row| needed(&row[at])).fold(needed(head[at]), usize::max))
+    };
+    let Some(least) = PHRASE_MIN.into_iter().map(columns).find(|it| it.iter().sum::<usize>() <= width.into()) else {
+        let list = |row: &[String; N]| facts(head.into_iter().zip(row.iter().map(|cell| cell.trim().to_owned())));
+        return Vec::from_iter(rows.iter().map(list)).join("\n\n");
+    };
+    let mut table = Table::new();
+    table.load_style(presets::NOTHING).set_content_arrangement(ContentArrangement::Dynamic).set_width(width);
+    table.set_header(head).add_rows(rows.iter().map(|row| row.iter().map(|cell| one_line(cell))));
+    table.set_constraints(least.map(|least| ColumnConstraint::LowerBoundary(Width::Fixed(least as u16))));
+    for column in table.column_iter_mut() {
+        column.set_padding((0, 2));
+    }
+    table.trim_fmt()
+}
+
+fn unwrapped<const N: usize>(head: [&str; N], rows: impl IntoIterator<Item = [String; N]>) -> String {
     const { assert!(N > 1) };
     let mut table = Table::new();
     table.load_style(presets::NOTHING).set_content_arrangement(ContentArrangement::Disabled);
@@ -102,7 +140,7 @@ pub fn shortened(text: &str, characters_max: usize) -> String {
 }
 
 /// Two columns without a head: what, and its value.
-pub fn facts(rows: impl IntoIterator<Item = (&'static str, String)>) -> String {
+pub fn facts<'a>(rows: impl IntoIterator<Item = (&'a str, String)>) -> String {
     let rows: Vec<_> = rows.into_iter().filter(|(_, value)| !value.is_empty()).collect();
     let width = rows.iter().map(|(what, _)| what.len()).max().unwrap_or_default();
     let row = |(what, value): &(&str, String)| format!("{what:<width$}  {}", one_line(value));
@@ -131,8 +169,19 @@ mod tests {
     }
 
     #[test]
+    fn a_table_fits_the_terminal_and_keeps_ids_whole() {
+        let id = "0190a3f2-7c1e-7d55-9b1a-3e5f6a7b8c9d";
+        let rows = [[id.to_owned(), "the disk of the audit log is nearly full\nforged".to_owned()]];
+        let at = |width| fitted(["ALERT", "WHY"], &rows, width);
+        assert_eq!(at(200), unwrapped(["ALERT", "WHY"], rows.clone()));
+        let wrapped = format!("{:38}WHY\n{id}  the disk of the audit log is\n{:38}nearly full\\nforged", "ALERT", "");
+        assert_eq!(at(70), wrapped);
+        assert_eq!(at(50), format!("ALERT  {id}\nWHY    the disk of the audit log is nearly full\\nforged"));
+    }
+
+    #[test]
     fn no_line_of_a_cell_passes_for_another_row() {
-        let told = table(["WHY", "BY"], [["check\nforged\trow".to_owned(), "desk".to_owned()]]);
+        let told = unwrapped(["WHY", "BY"], [["check\nforged\trow".to_owned(), "desk".to_owned()]]);
         assert_eq!(told, "WHY                 BY\ncheck\\nforged\\trow  desk");
     }
 }

@@ -7,7 +7,7 @@ use clap::{Args, Subcommand};
 use futures::future::join_all;
 use tokio::time::{Instant, sleep};
 
-use super::{join, membership, status};
+use super::{join, membership, observe, status};
 use crate::{
     App,
     exit::{Exit, Failure},
@@ -66,6 +66,12 @@ enum Verb {
     },
     /// Show the nodes of the cluster and their health.
     Status(status::Status),
+    /// Show the changes of checks, readiness, leader and membership of all nodes on one timeline.
+    Events(observe::Events),
+    /// Show the round trip of every link between two nodes. Exits with 5 if one is broken.
+    Links,
+    /// Accept a known warning for a time, so that `status --strict` and the alert rules pass over it.
+    Acknowledge(observe::Acknowledge),
     /// List the certificates that callers have presented lately, with their expiry and refusals.
     Callers,
     /// List the certificates, CAs, CRLs and agreements by the time at which they expire.
@@ -90,6 +96,9 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
     match cluster.verb {
         Verb::Status(arguments) => return status::run(app, arguments).await,
         Verb::Revoke(arguments) => return super::revoke::run(app, arguments).await,
+        Verb::Events(arguments) => return observe::events(app, arguments).await,
+        Verb::Links => return observe::links(app).await,
+        Verb::Acknowledge(arguments) => return observe::acknowledge(app, arguments).await,
         Verb::Callers => return super::callers::run(app).await,
         Verb::Expiries => return super::expiries::run(app).await,
         Verb::Revocations => return super::revoke::list(app).await,
@@ -110,7 +119,7 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
             let leader = leader_status(app).await?;
             let id = membership::node_id(&leader, &member).map_err(Failure::usage)?;
             if membership::is_voter(&leader, id) {
-                say(format_args!("node {id} is already a voter; nothing changed"));
+                say(format_args!("{} is already a voter; nothing changed", membership::names(&leader.members).of(id)));
                 members(app, &pb::MembershipResponse { members: leader.members, answer: leader.answer })?;
                 return Ok(Exit::Ok);
             }
@@ -123,7 +132,10 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
             let effect = membership::demotion(&leader, id).map_err(Failure::usage)?;
             match membership::is_voter(&leader, id) {
                 true => app.confirm(&effect)?,
-                false => say(format_args!("node {id} has no vote, and only 'cluster promote' gives it one")),
+                false => say(format_args!(
+                    "{} has no vote, and only 'cluster promote' gives it one",
+                    membership::names(&leader.members).of(id)
+                )),
             }
             members(app, &admin.demote(id).await?)?;
         }
@@ -139,7 +151,11 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
             app.confirm(&membership::transfer(&leader, to).map_err(Failure::usage)?)?;
             let answer = admin.transfer_leader(to).await?;
             app.output.message(&answer, |answer| {
-                format!("node {} is the leader in term {}", answer.leader_id, answer.term)
+                format!(
+                    "{} is the leader in term {}",
+                    membership::names(&leader.members).of(answer.leader_id),
+                    answer.term
+                )
             })?;
         }
         Verb::SetTime => {
@@ -201,7 +217,7 @@ async fn may_stop(app: &App, names: &[String]) -> Result<Exit, Failure> {
     let who = names.join(" and ");
     app.output.message(&answer, |answer| match answer.may_stop {
         true => format!("{who} may stop"),
-        false => format!("{who} must not stop: {}", answer.reason),
+        false => app.with_names(&format!("{who} must not stop: {}", answer.reason)),
     })?;
     Ok(if answer.may_stop { Exit::Ok } else { Exit::Failed })
 }
@@ -212,8 +228,8 @@ async fn may_one_stop(app: &App, id: u64) -> Result<Exit, Failure> {
         _ => error.into(),
     })?;
     app.output.message(&answer, |answer| match answer.may_stop {
-        true => format!("node {id} may stop"),
-        false => format!("node {id} must not stop: {}", answer.reason),
+        true => app.with_names(&format!("node {id} may stop")),
+        false => app.with_names(&format!("node {id} must not stop: {}", answer.reason)),
     })?;
     Ok(if answer.may_stop { Exit::Ok } else { Exit::Failed })
 }
@@ -299,11 +315,11 @@ pub fn members(app: &App, answer: &pb::MembershipResponse) -> Result<(), Failure
 
 pub fn member_table(members: &[pb::MemberStatus]) -> String {
     table(
-        ["NODE", "NAME", "KIND", "DATA CENTRE", "CLIENTS", "RAFT"],
+        ["NODE", "ID", "KIND", "SITE", "CLIENTS", "RAFT"],
         members.iter().map(|member| {
             [
-                member.node_id.to_string(),
                 member.name.clone(),
+                member.node_id.to_string(),
                 member.kind.clone(),
                 member.data_centre.clone(),
                 member.client_address.clone(),

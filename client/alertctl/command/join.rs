@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use alert_client::{Error, pb};
+use alert_proto::NodeNames;
 use clap::Args;
 
 use super::{
@@ -73,7 +74,7 @@ pub async fn add(app: &App, add: Add) -> Result<(), Failure> {
     };
     let joined = admin.join(node).await?;
     let role = if read_replica { "it stays a read replica" } else { "it becomes a voter when it has caught up" };
-    say(format_args!("added node {}; {role}", joined.node_id));
+    say(format_args!("added {}; {role}", membership::names(&joined.members).of(joined.node_id)));
     app.output.message(&joined, |joined| member_table(&joined.members))
 }
 
@@ -87,28 +88,31 @@ pub async fn replace(app: &App, Replace { old, address }: Replace) -> Result<(),
     let learner = before.members.iter().find(|it| it.raft_address == raft_address).map(|it| it.node_id);
     let node = pb::JoinRequest { raft_address, read_replica: !votes, replaces: old, ..Default::default() };
     let joined = match learner.filter(|id| *id != old && !membership::is_voter(&before, *id)) {
-        Some(node_id) => pb::JoinResponse { node_id, members: before.members, answer: None },
+        Some(node_id) => pb::JoinResponse { node_id, members: before.members.clone(), answer: None },
         None => app.client.admin().join(node).await?,
     };
     let new = joined.node_id;
+    let members_seen = before.members.iter().chain(&joined.members);
+    let names = NodeNames::from_iter(members_seen.map(|it| (it.node_id, &*it.name)));
+    let (new_name, old_name) = (names.of(new), names.of(old));
     let old_is_member = joined.members.iter().any(|member| member.node_id == old);
     let unfinished = |error: Error| {
         let promote = votes.then(|| format!("'cluster promote {new}'"));
         let remove = old_is_member.then(|| format!("'cluster remove {old}'"));
         let steps: Vec<String> = promote.into_iter().chain(remove).collect();
         let mut failure = Failure::from(error);
-        failure.message += &format!("\nnode {new} was added; finish with {}", steps.join(" and "));
+        failure.message += &format!("\n{new_name} was added; finish with {}", steps.join(" and "));
         failure
     };
     let mut now = pb::MembershipResponse { members: joined.members, answer: joined.answer };
     if votes {
-        say(format_args!("added node {new}; waiting until it has caught up"));
+        say(format_args!("added {new_name}; waiting until it has caught up"));
         now = app.client.admin().promote(new).await.map_err(unfinished)?;
     }
     if old_is_member {
         now = remove(app, old).await.map_err(unfinished)?;
     }
-    say(format_args!("node {new} has replaced node {old}; stop node {old} for good and archive its audit log"));
+    say(format_args!("{new_name} has replaced {old_name}; stop {old_name} for good and archive its audit log"));
     members(app, &now)
 }
 

@@ -3,6 +3,7 @@
 use std::fmt::Write;
 
 use alert_client::pb;
+use alert_proto::NodeNames;
 
 /// How many voters must agree.
 pub fn quorum(voters: usize) -> usize {
@@ -24,12 +25,12 @@ pub fn node_id(status: &pb::StatusResponse, node: &str) -> Result<u64, String> {
     }
 }
 
+pub fn names(members: &[pb::MemberStatus]) -> NodeNames {
+    members.iter().map(|it| (it.node_id, &*it.name)).collect()
+}
+
 fn member_name(member: &pb::MemberStatus) -> String {
-    if member.name.is_empty() {
-        format!("node {}", member.node_id)
-    } else {
-        format!("node {} ({})", member.node_id, member.name)
-    }
+    format!("{} (id {})", member.name, member.node_id).trim_start().to_owned()
 }
 
 fn reachable(status: &pb::StatusResponse, member: &pb::MemberStatus) -> bool {
@@ -191,10 +192,10 @@ mod tests {
         let three = status(&[("voter", false), ("voter", true), ("voter", true)]);
         assert_eq!(
             removal(&three, 3).unwrap(),
-            "This removes node 3 (n3), a voter. Its id can never be reused.\n\
+            "This removes n3 (id 3), a voter. Its id can never be reused.\n\
              \x20 now:   3 voters, quorum 2, 3 reachable: tolerates 1 more failure\n\
              \x20 after: 2 voters, quorum 2, 2 reachable: tolerates NO further failure\n\
-             \x20 node 2 (n2) is 10 log entries behind and cannot acknowledge writes until it catches up."
+             \x20 n2 (id 2) is 10 log entries behind and cannot acknowledge writes until it catches up."
         );
     }
 

@@ -24,3 +24,5 @@ pub const PROBE_DEADLINE: Duration = Duration::from_secs(2);
 pub const SAMPLE_INTERVAL_MIN: Duration = Duration::from_secs(1);
 /// The period that the plots show.
 pub const PLOT_WINDOW: Duration = Duration::from_secs(300);
+/// The length of the timeline on the cluster page.
+pub const EVENTS_SHOWN: u32 = 30;

@@ -424,7 +424,7 @@ async fn dangerous_verbs_show_what_they_do_to_the_quorum_and_ask() {
     let done = desk.run(&["cluster", "remove", "3", "--yes"]).await;
     assert_eq!(done.code, 0, "{}", done.talk);
     let moved = desk.run(&["cluster", "transfer-leader", "2", "--yes"]).await;
-    assert_eq!(moved.data, "node 2 is the leader in term 2\n");
+    assert_eq!(moved.data, "node-2 is the leader in term 2\n");
     let many = desk.run(&["cancel", &id, "other", "--reason", "located", "--yes"]).await;
     assert_eq!(many.code, 3, "the one that is missing shows in the exit code");
     assert!(many.data.contains("FAILED") && many.data.contains("deleted"), "{}", many.data);
@@ -445,7 +445,7 @@ async fn the_status_shows_every_node_and_those_that_do_not_answer() {
     assert_eq!(partial.json()["nodes"][2]["nodeId"], "3");
     let address = desk.cluster.address(2);
     let one = desk.run(&["status", "--node", &address]).await;
-    assert!(one.data.starts_with("node             2 at ADDRESS2\n"), "{}", one.data);
+    assert!(one.data.starts_with("node             node-2 at ADDRESS2\n"), "{}", one.data);
     assert_eq!(desk.run(&["cluster", "init"]).await.code, 2);
     let again = desk.run(&["cluster", "init", "--node", &address]).await;
     assert_eq!(again.data, "cluster fake is already initialised; nothing changed\n");
@@ -459,8 +459,9 @@ async fn what_is_not_well_with_a_node_that_serves_stands_below_the_status_and_in
     desk.cluster.behave(2, |node| node.checks = checks);
     let whole = desk.run(&["status"]).await;
     assert_eq!(whole.code, 5, "{}", whole.talk);
-    let below = "\n\nNODE  FAILING CHECK  DETAIL\n2     snapshot       000012.sst is damaged\n";
-    assert!(whole.data.ends_with(below), "{}", whole.data);
+    assert!(whole.data.starts_with("DEGRADED: 3 of 3 nodes are ready, but a check fails."), "{}", whole.data);
+    let below = "\n\nFAILING CHECK  ON      DETAIL\nsnapshot       node-2  000012.sst is damaged\n";
+    assert!(whole.data.contains(below), "{}", whole.data);
     for (id, code) in [(1, 0), (2, 5)] {
         assert_eq!(desk.run(&["status", "--node", &desk.cluster.address(id)]).await.code, code, "node {id}");
     }

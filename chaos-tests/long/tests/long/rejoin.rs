@@ -79,7 +79,7 @@ async fn an_empty_and_a_damaged_disk_rejoin_under_load_and_a_new_node_becomes_a_
     let writes = writes.stop().await.unwrap();
     assert_eq!(writes.failed, Vec::<String>::new());
     assert_eq!(traffic::held_by_every_node(&cluster, &client, &writes.acknowledged).await.unwrap().len(), 4);
-    Desk::new(&cluster).run("operator", &["status"]).shows(&["3000003"]);
+    Desk::new(&cluster).run("operator", &["status", "-o", "json"]).shows(&["3000003"]);
     Desk::new(&cluster).run("auditor", &["audit", "asked", "--by", "rejoin"]).shows(&["1000003", "3000003"]);
 }
 

@@ -5,12 +5,13 @@ mod metrics;
 mod monitor;
 
 use alert_client::{codes, present::one_line};
+use alert_proto::NodeNames;
 use maud::{Markup, html};
 
 pub use self::monitor::Monitor;
 use self::monitor::{Node, Sample};
 use crate::{
-    command::sources::age,
+    command::{sources::age, status_text::notes},
     console::{
         Console,
         html::{
@@ -18,7 +19,9 @@ use crate::{
             panel::{Tone, cause, list, live_panel, tag},
             table,
         },
+        limits::EVENTS_SHOWN,
     },
+    observation::{self, links, timeline},
 };
 
 /// As in the alert rules `AlertStoreCertificateExpires`, `AlertStoreBackupOld` and `AlertStoreMemberBehind`.
@@ -86,6 +89,8 @@ fn headline(sample: &Sample) -> (Tone, String) {
 
 fn overview(sample: &Sample) -> Markup {
     let (tone, headline) = headline(sample);
+    let members = Vec::from_iter(sample.nodes.iter().map(|node| node.member.clone()));
+    let names = observation::names(&members);
     let leader = sample
         .leader()
         .and_then(|leader| Some((leader, sample.nodes.iter().find(|node| node.member.node_id == leader.node_id)?)));
@@ -97,13 +102,13 @@ fn overview(sample: &Sample) -> Markup {
             }
             "Sampled at " (sample.wall_time.strftime("%H:%M:%S UTC").to_string()) "."
         }
-        (list(sample.nodes.iter().flat_map(problems)))
+        (list(sample.nodes.iter().flat_map(problems).map(|it| names.in_text(&it))))
     };
     let rows = html! {
         @for node in &sample.nodes {
             @let (tone, role, health) = state(sample, node);
             tr {
-                (cells([&format!("{} (id {})", node.member.name, node.member.node_id), &node.member.data_centre, role]))
+                (cells([&names.of(node.member.node_id), &node.member.data_centre, role]))
                 td { (tag(tone, health)) }
                 (cells([sample.lag(node).map(|lag| lag.to_string()).unwrap_or_default()]))
                 td { (certificate(sample, node)) }
@@ -113,15 +118,33 @@ fn overview(sample: &Sample) -> Markup {
         }
     };
     let head = ["Node", "Data centre", "Role", "State", "Lag", "Certificate", "Last backup", "Release"];
+    let warnings = Vec::from_iter(sample.observed.iter().flat_map(|it| &it.answer).flat_map(|it| &it.warnings));
+    let links = links::all(&members, &sample.observed, &names);
     html! {
         (live_panel(tone, &headline, summary))
-        (list(crate::command::status::notes(&Vec::from_iter(sample.statuses()))))
+        (list(notes(&Vec::from_iter(sample.statuses()), &warnings, &names)))
         (drawing::picture(sample))
         (table("Nodes", &head, rows))
         h2 { "Searches per second" }
         (drawing::plots(sample, "a second", |load| Some(load.per_second)))
         h2 { "Search latency, p99 in ms" }
         (drawing::plots(sample, "ms", |load| load.p99_ms))
+        @if !links.is_empty() {
+            h2 { "Links" }
+            p { (one_line(&links::summary(&links))) }
+            (table("Links", &["Link", "Sites", "Round trip", "State"], html! { @for it in &links { tr { (cells(it.cells())) } } }))
+        }
+        h2 { "Events, newest first" }
+        (events(sample, &names))
+    }
+}
+
+fn events(sample: &Sample, names: &NodeNames) -> Markup {
+    let timeline = timeline::merge(&sample.observed, names, EVENTS_SHOWN as usize);
+    let rows = html! { @for entry in timeline.entries.iter().rev() { tr { (cells(entry.cells())) } } };
+    html! {
+        (list(observation::unanswered(&sample.observed, names).into_iter().chain(timeline.notes)))
+        (table("Events", &["Time (UTC)", "Seen by", "Event"], rows))
     }
 }
 

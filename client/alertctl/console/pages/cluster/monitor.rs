@@ -9,8 +9,9 @@ use tokio::{sync::Mutex, time::Instant};
 
 use super::metrics::{Load, Metrics};
 use crate::{
-    console::limits::{PLOT_WINDOW, PROBE_DEADLINE, SAMPLE_INTERVAL_MIN},
+    console::limits::{EVENTS_SHOWN, PLOT_WINDOW, PROBE_DEADLINE, SAMPLE_INTERVAL_MIN},
     exit::Failure,
+    observation::{self, Observed},
 };
 
 /// One member, as last sampled.
@@ -29,6 +30,7 @@ pub struct Node {
 #[derive(Clone)]
 pub struct Sample {
     pub nodes: Vec<Node>,
+    pub observed: Vec<Observed>,
     pub at: Instant,
     pub wall_time: Timestamp,
 }
@@ -53,13 +55,14 @@ impl Monitor {
         }
         members.sort_by(|a, b| (&a.data_centre, a.node_id).cmp(&(&b.data_centre, b.node_id)));
         let earlier = |id| last.iter().flat_map(|last| &last.nodes).find(|node| node.member.node_id == id);
-        let nodes = members.into_iter().map(|member| (earlier(member.node_id), member));
-        let mut nodes = join_all(nodes.map(|(earlier, member)| sample_node(&client, member, earlier))).await;
+        let nodes = join_all(members.iter().map(|it| sample_node(&client, it.clone(), earlier(it.node_id))));
+        let events = pb::ObservationRequest { events_max: EVENTS_SHOWN, ..Default::default() };
+        let (mut nodes, observed) = tokio::join!(nodes, observation::ask(&client, &members, &events));
         // Every other node has a failing check for a node that is down. That is one fault, not several.
         let silent = nodes.iter().filter(|node| node.status.is_err());
         let silent = Vec::from_iter(silent.map(|node| format!("node {}", node.member.node_id)));
         nodes.iter_mut().for_each(|node| node.failing_checks.retain(|check| !silent.contains(&check.name)));
-        Ok(last.insert(Sample { nodes, at: Instant::now(), wall_time: Timestamp::now() }).clone())
+        Ok(last.insert(Sample { nodes, observed, at: Instant::now(), wall_time: Timestamp::now() }).clone())
     }
 }
 
