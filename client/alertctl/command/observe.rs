@@ -84,7 +84,7 @@ pub async fn events(app: &App, Events { limit, all }: Events) -> Result<Exit, Fa
         (timeline::merge(&survey.observed, &survey.names, limit as usize), survey.unanswered());
     let events = Vec::from_iter(timeline.entries.iter().map(|it| {
         let (time, kind) = (it.time.to_string(), it.kind.as_str_name());
-        json!({ "time": time, "nodes": it.nodes, "kind": kind, "summary": it.summary, "causes": it.causes })
+        json!({ "time": time, "nodes": it.nodes, "kind": kind, "check": it.check, "summary": it.summary, "causes": it.causes })
     }));
     let value = json!({ "events": events, "notes": timeline.notes, "unanswered": unanswered });
     app.output

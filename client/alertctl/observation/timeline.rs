@@ -18,6 +18,8 @@ pub struct Entry {
     pub time: Timestamp,
     pub nodes: Vec<String>,
     pub kind: NodeEventKind,
+    /// Empty unless it is about a condition.
+    pub check: String,
     pub summary: String,
     pub causes: Vec<String>,
 }
@@ -67,6 +69,7 @@ pub fn merge(observed: &[Observed], names: &NodeNames, entries_max: usize) -> Ti
             time: time(event.time),
             nodes: vec![name.clone()],
             kind: event.kind(),
+            check: event.check.clone(),
             summary: event.summary.clone(),
             causes: Vec::from_iter(Some(event.cause.clone()).filter(|it| !it.is_empty())),
         }));
@@ -87,10 +90,10 @@ pub fn merge(observed: &[Observed], names: &NodeNames, entries_max: usize) -> Ti
     Timeline { entries, notes }
 }
 
-/// Adds one node's event. It joins no line above that node's previous one, so each node's events keep their order.
+/// Adds one node's event. It joins no line above that node's previous one on the same matter, so the last is current.
 fn add(mut entries: Vec<Entry>, new: Entry) -> Vec<Entry> {
-    let is_open =
-        |it: &&mut Entry| new.time.duration_since(it.time) <= SAME_WITHIN && !it.nodes.contains(&new.nodes[0]);
+    let is_previous = |it: &Entry| (it.kind, &it.check) == (new.kind, &new.check) && it.nodes.contains(&new.nodes[0]);
+    let is_open = |it: &&mut Entry| new.time.duration_since(it.time) <= SAME_WITHIN && !is_previous(it);
     match entries.iter_mut().rev().take_while(is_open).filter(|it| it.is_same(&new)).last() {
         Some(same) => {
             same.nodes.extend(new.nodes);
@@ -116,6 +119,7 @@ mod tests {
             kind: if summary.contains("leader") { NodeEventKind::Leader } else { NodeEventKind::Readiness }.into(),
             summary: summary.into(),
             cause: cause.into(),
+            check: String::new(),
         };
         let events = events.iter().map(event).collect();
         let answer = Ok(pb::Observation { events, events_since: time(since_s), ..Default::default() });

@@ -86,7 +86,7 @@ async fn a_node_with_a_corrupt_sst_file_stops_serving_and_says_so() {
         })
     };
     not_ready().await.unwrap();
-    node.wait_for_log("not ready: the state is corrupt").await.unwrap();
+    node.wait_for_log("check 'state' fails: the state is corrupt").await.unwrap();
     assert_eq!(Desk::new(&cluster).run("operator", &["status"]).shows(&["the state is corrupt"]).code, 5);
     assert!(node.ops("/metrics").await.unwrap().body.contains("alertstore_state_damaged 1"));
     for _ in 0..10 {

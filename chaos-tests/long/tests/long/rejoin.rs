@@ -169,7 +169,7 @@ async fn a_removed_machine_waits_for_an_operator_and_a_missing_mount_is_no_lost_
     until_members(&cluster, "voter 1, voter 2, learner 4, voter 2000003").await;
     let replaced =
         desk.run("operator", &["cluster", "replace", "node3", &new.config().unwrap().raft_address(), "--yes"]);
-    assert!(replaced.talk.contains("node 4 has replaced node 2000003"), "{replaced:?}");
+    assert!(replaced.talk.contains("node4 has replaced node3"), "{replaced:?}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

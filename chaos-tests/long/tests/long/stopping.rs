@@ -25,7 +25,7 @@ async fn the_command_the_gauge_and_a_signal_agree_on_who_may_stop() {
     assert!(down.terminate(LIMIT).await.unwrap().success());
     until_metric(&needed, "alertstore_may_stop", |value| value == 0.0).await;
     let (code, said) = may_stop(&cluster, "3");
-    assert!(code == Some(1) && said.contains("node 2 is not ready"), "{code:?}: {said}");
+    assert!(code == Some(1) && said.contains("node2 is not ready"), "{code:?}: {said}");
     assert_eq!([may_stop(&cluster, "2").0, may_stop(&cluster, "9").0], [Some(0), Some(3)]);
     let (stopped, ()) = tokio::join!(needed.terminate(LIMIT), async {
         needed.wait_for_log("waiting to stop").await.unwrap();

@@ -49,7 +49,7 @@ async fn swapped_crls_load_by_themselves_and_an_older_one_never_does() {
     swap(1, "both");
     swap(2, "new");
     until_refused(&caller).await;
-    until_status(&desk, 5, "revocations are different on node 1, node 2").await;
+    until_status(&desk, 5, "revocations are different on node1, node2").await;
     until_metric(&first, "alertstore_check{check=\"trust settings\"}", |state| state == 2.0).await;
     swap(3, "new");
     until_status(&desk, 0, "may fail").await;
@@ -85,7 +85,7 @@ async fn one_command_revokes_a_certificate_also_on_a_node_that_was_down() {
     for (name, code, why) in [
         ("two.pem", 2, "one at a time"),
         ("tls/operator.pem", 1, "your own"),
-        ("tls/node2.pem", 1, "node 2 uses"),
+        ("tls/node2.pem", 1, "node2 uses"),
         ("ca/cluster.pem", 2, "of a CA"),
     ] {
         desk.refused("operator", &["cluster", "revoke", &file(name), "--yes"], code, why);

@@ -34,7 +34,7 @@ async fn the_feature_version_is_held_until_an_operator_finalises_it_with_every_m
     let finalise = ["cluster", "finalise-upgrade", "--yes"];
     desk.refused("bureau", &finalise, 1, "NOT_PERMITTED");
     absent.kill().unwrap();
-    desk.refused("operator", &finalise, 1, "node 3 is unreachable");
+    desk.refused("operator", &finalise, 1, "node3 is unreachable");
     absent.start().unwrap();
     absent.wait_ready().await.unwrap();
     desk.done("operator", Form::Table, &finalise).shows(&[&format!("is {COMMAND_LEVEL}; it was 0")]);

@@ -79,8 +79,14 @@ impl Journal {
         if let Some(dropped) = (self.events.len() == EVENTS_MAX).then(|| self.events.pop_front()).flatten() {
             self.complete_since = dropped.at;
         }
-        let event = pb::NodeEvent { time: None, kind: kind.into(), summary, cause };
+        let event = pb::NodeEvent { time: None, kind: kind.into(), summary, cause, check: String::new() };
         self.events.push_back_mut(Kept { at: Instant::now(), event, subject: None, is_brief: false })
+    }
+
+    fn keep_condition(&mut self, subject: Subject, level: Level, summary: &str, cause: &str) -> &mut Kept {
+        let kept = self.keep(NodeEventKind::Condition, level, summary, cause);
+        (kept.subject, kept.event.check) = (Some(subject), check_name(subject));
+        kept
     }
 
     /// Reports a raised condition, unless it was reported with this cause. Causes that differ in figures are the same.
@@ -95,7 +101,7 @@ impl Journal {
         causes.push(words().collect());
         let verb = if subject.0.effects().contains(&Effect::Warn) { "warns" } else { "fails" };
         let summary = format!("check '{}' {verb}", check_name(subject));
-        self.keep(NodeEventKind::Condition, level(subject.0), &summary, cause).subject = Some(subject);
+        self.keep_condition(subject, level(subject.0), &summary, cause);
     }
 
     /// Reports the conditions that are no longer raised, and returns the last. `is_raised` is `None` for one that is no
@@ -103,10 +109,10 @@ impl Journal {
     pub fn note_ended(&mut self, is_raised: impl Fn(&Subject) -> Option<bool>) -> Option<Subject> {
         let mut last = None;
         while let Some(subject) = self.reported.keys().copied().find(|it| is_raised(it) != Some(true)) {
-            let Reported { since, check, .. } = self.reported.remove(&subject)?;
+            let Reported { since, check, causes } = self.reported.remove(&subject)?;
             let is_brief = since.elapsed() < BRIEF && level(subject.0) != Level::ERROR;
             let own = self.events.iter_mut().rev().take_while(|it| it.at >= since);
-            own.filter(|it| it.subject == Some(subject)).for_each(|it| it.is_brief = is_brief);
+            own.filter(|it| it.subject == Some(subject)).take(causes.len()).for_each(|it| it.is_brief = is_brief);
             // Several conditions may share a check.
             let others = self.reported.keys().any(|other| check_name(*other) == check_name(subject));
             let verb = match (others, subject.1 != 0 && is_raised(&subject).is_none()) {
@@ -114,7 +120,7 @@ impl Journal {
                 (_, true) => "no longer applies",
                 _ => "passes again",
             };
-            self.keep(NodeEventKind::Condition, Level::INFO, &format!("check '{check}' {verb}"), "").is_brief =
+            self.keep_condition(subject, Level::INFO, &format!("check '{check}' {verb}"), "").is_brief =
                 is_brief;
             last = Some(subject);
         }

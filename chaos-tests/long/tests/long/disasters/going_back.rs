@@ -36,7 +36,7 @@ async fn a_restore_across_a_key_rotation_reopens_only_what_is_named_and_outlasts
     futures::future::join_all(ids.iter().map(|id| site.cancel(id))).await;
     desk.run("policy", &["agreement", "end", "agreement-fr", "--yes"]).shows(&["ended"]);
     assert_eq!(site.operator(&["cluster", "revoke", "--serial", "abc123", "--yes"]).code, 0);
-    site.operator(&["cluster", "may-stop", "node2"]).shows(&["node 2"]);
+    site.operator(&["cluster", "may-stop", "node2"]).shows(&["node2 may stop"]);
     site.shipped().await;
     node.kill().unwrap();
     let refused = site.restore(&node, &["--until", &before]);

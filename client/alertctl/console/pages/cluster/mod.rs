@@ -130,21 +130,22 @@ fn overview(sample: &Sample) -> Markup {
         h2 { "Search latency, p99 in ms" }
         (drawing::plots(sample, "ms", |load| load.p99_ms))
         @if !links.is_empty() {
-            h2 { "Links" }
-            p { (one_line(&links::summary(&links))) }
             (table("Links", &["Link", "Sites", "Round trip", "State"], html! { @for it in &links { tr { (cells(it.cells())) } } }))
         }
-        h2 { "Events, newest first" }
         (events(sample, &names))
     }
 }
 
 fn events(sample: &Sample, names: &NodeNames) -> Markup {
     let timeline = timeline::merge(&sample.observed, names, EVENTS_SHOWN as usize);
-    let rows = html! { @for entry in timeline.entries.iter().rev() { tr { (cells(entry.cells())) } } };
+    let rows = html! {
+        @for [time, nodes, event] in timeline.entries.iter().rev().map(timeline::Entry::cells) {
+            tr { (cells([time.replace(' ', "\u{a0}"), nodes, event])) }
+        }
+    };
     html! {
+        (table("Events, newest first", &["Time (UTC)", "Seen by", "Event"], rows))
         (list(observation::unanswered(&sample.observed, names).into_iter().chain(timeline.notes)))
-        (table("Events", &["Time (UTC)", "Seen by", "Event"], rows))
     }
 }
 
