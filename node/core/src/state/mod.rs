@@ -86,8 +86,7 @@ pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser
 pub use level::{
     AGREEMENT_DUTIES_LEVEL, APPROVAL_LEVEL, AUDIT_REVIEW_LEVEL, CALLERS_LEVEL, CLUSTER_QUOTA_LEVEL, COMMAND_LEVEL,
     EXCHANGE_LEVEL, OUTBOX_LEVEL, OWNERS_RECORD_LEVEL, RESTRICTIONS_LEVEL, REVERT_LEVEL, RUNS_LEVEL, SITES_LEVEL,
-    SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL, read_command_level,
-WARNINGS_LEVEL,
+    SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL, WARNINGS_LEVEL, read_command_level,
 };
 pub use loss::{Loss, has_changed_after, read_loss};
 pub use meta::Meta;

@@ -120,8 +120,7 @@ impl Journal {
                 (_, true) => "no longer applies",
                 _ => "passes again",
             };
-            self.keep_condition(subject, Level::INFO, &format!("check '{check}' {verb}"), "").is_brief =
-                is_brief;
+            self.keep_condition(subject, Level::INFO, &format!("check '{check}' {verb}"), "").is_brief = is_brief;
             last = Some(subject);
         }
         last
