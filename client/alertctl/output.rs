@@ -6,6 +6,7 @@
 use std::{
     fmt::Display,
     io::{self, Write},
+    sync::LazyLock,
 };
 
 pub use alert_client::present::harmless;
@@ -74,9 +75,15 @@ pub fn broken_pipe(error: io::Error) -> io::Result<()> {
     Err(error)
 }
 
+/// `None` unless standard output is a terminal.
+pub fn terminal_width() -> Option<u16> {
+    static WIDTH: LazyLock<Option<u16>> = LazyLock::new(|| Table::new().width().filter(|width| *width > 0));
+    *WIDTH
+}
+
 /// A table with a head line. It fits a terminal; in a pipe or a file, each row is one line.
 pub fn table<const N: usize>(head: [&str; N], rows: impl IntoIterator<Item = [String; N]>) -> String {
-    match Table::new().width().filter(|width| *width > 0) {
+    match terminal_width() {
         Some(width) => fitted(head, &Vec::from_iter(rows), width),
         None => unwrapped(head, rows),
     }

@@ -139,6 +139,14 @@ impl Coverage {
             GapKind::OpenEnd if self.facts.scope == Scope::Archives => {
                 ("Ask the nodes too, or end the period earlier with --until.", false)
             }
+            GapKind::OpenEnd if self.facts.archives().iter().any(|it| it.is_abandoned && it.name == gap.log_id) => {
+                ("Its audit disk was rolled back then, so no log has later records.", true)
+            }
+            GapKind::UnreadableFile => (
+                "Add a good copy of the whole file with --store or --archive; the store has that only once the node \
+                 has closed the file. Without a copy, move the file away as evidence, and ask again.",
+                false,
+            ),
             GapKind::OpenEnd => {
                 ("If its audit disk survives, run `audit close` there and add it with --archive.", true)
             }

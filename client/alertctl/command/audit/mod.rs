@@ -165,7 +165,7 @@ struct Terms {
     /// The caller's system.
     #[arg(long)]
     system: Option<String>,
-    /// The officer, as named by the caller.
+    /// The officer, as named by the caller. For a verified officer this is the subject, not the readable name.
     #[arg(long, value_name = "OFFICER", value_parser = NonEmptyStringValueParser::new())]
     by: Option<String>,
     /// The case reference that the caller gave.

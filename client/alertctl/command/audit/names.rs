@@ -66,6 +66,11 @@ impl Names {
         self.references.get(alert_id).map(String::as_str).filter(|it| !it.is_empty())
     }
 
+    /// True if another officer's subject starts with `start` too.
+    pub fn has_other_subject(&self, officer: &Officer, start: &str) -> bool {
+        self.officers.keys().any(|it| it.officer_ref != officer.officer_ref && it.officer_ref.starts_with(start))
+    }
+
     pub fn officer(&self, officer: &Officer) -> Option<&str> {
         self.officers.get(officer).map(String::as_str).filter(|it| !it.is_empty())
     }

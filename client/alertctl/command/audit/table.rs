@@ -10,7 +10,7 @@ use alert_client::{
 use serde_json::Value;
 
 use super::names::{Names, Officer};
-use crate::output::shortened;
+use crate::output::{shortened, terminal_width};
 
 const OFFICER_CHARACTERS_MAX: usize = 28;
 /// The part of a provider's subject that stands beside a readable name.
@@ -47,7 +47,7 @@ impl Summary {
                 ("", _) if cell == *in_full => String::new(),
                 ("", _) => format!("claimed to be {in_full}"),
                 (by, None) => format!("{in_full}, verified by {by}"),
-                (by, Some(name)) => format!("{name} is {in_full}, verified by {by}"),
+                (by, Some(name)) => format!("{in_full}, verified by {by}, is named {name}"),
             };
             ([cell, verified_cell(officer), caller.clone(), count.to_string(), time(*last_ms)], details)
         });
@@ -75,6 +75,7 @@ fn verified_cell(officer: &Officer) -> String {
 fn officer_cell(officer: &Officer, names: &Names) -> String {
     let subject = String::from_iter(officer.officer_ref.chars().take(SUBJECT_CHARACTERS));
     match names.officer(officer) {
+        Some(name) if names.has_other_subject(officer, &subject) => format!("{name} ({})", officer.officer_ref),
         Some(name) => format!("{} ({subject})", fitted(name, OFFICER_CHARACTERS_MAX - SUBJECT_CHARACTERS - 3)),
         None => fitted(&officer.officer_ref, OFFICER_CHARACTERS_MAX),
     }
@@ -149,20 +150,25 @@ fn in_words(field: &str, value: &Value, alert_id: &str, words: &mut Vec<String>)
 
 /// The text on lines that no row starts like.
 pub fn indented(text: &str) -> impl Iterator<Item = String> + use<> {
-    let lines = present::wrap(&one_line(text), WIDTH - 2).into_iter();
+    let lines =
+        present::wrap(&one_line(text), terminal_width().map_or(WIDTH, usize::from).clamp(20, WIDTH) - 2).into_iter();
     lines.filter(|line| !line.is_empty()).map(|line| format!("  {line}"))
 }
 
-/// The column [`VERIFIED`] is shown only if some officer is.
+/// The column [`VERIFIED`] is shown only if some officer is. On a narrow terminal, the last column gets its own line.
 fn lay_out<const N: usize>(head: [&str; N], rows: Vec<([String; N], String)>) -> String {
     let is_shown = |column: &usize| head[*column] != VERIFIED || rows.iter().any(|(cells, _)| cells[*column] == "yes");
     let columns = Vec::from_iter((0..N).filter(is_shown));
     let rows = Vec::from_iter([(head.map(str::to_owned), String::new())].into_iter().chain(rows));
     let width = |column: usize| rows.iter().map(|(cells, _)| one_line(&cells[column]).chars().count()).max();
     let (widths, mut lines) = (Vec::from_iter((0..N).map(|column| width(column).unwrap_or(0))), Vec::new());
+    let needed: usize = columns.iter().map(|&column| widths[column] + 2).sum();
+    let is_narrow = terminal_width().is_some_and(|width| needed - 2 > width.into());
+    let (columns, below) = columns.split_at(columns.len() - usize::from(is_narrow));
     for (cells, details) in &rows {
         let padded = columns.iter().map(|&column| format!("{:1$}  ", one_line(&cells[column]), widths[column]));
         lines.push(String::from_iter(padded).trim_end().to_owned());
+        lines.extend(below.iter().flat_map(|&column| indented(&cells[column])));
         lines.extend(indented(details));
     }
     lines.join("\n")

@@ -8,6 +8,7 @@ use alert_base::{
     time::{field_ms, iso_text},
 };
 use alert_client::{AlertClient, json, pb, present};
+use alert_cluster_config::identity::first_id;
 use data_encoding::HEXLOWER;
 
 use super::{
@@ -21,7 +22,7 @@ use crate::{
     App,
     exit::{Exit, Failure},
     input, limits,
-    output::{Output, facts, shortened, table},
+    output::{Output, facts, say, shortened, table},
 };
 
 /// The part of a hash that a table shows.
@@ -60,8 +61,9 @@ async fn verify_node(client: &AlertClient) -> Result<pb::VerifyAuditResponse, al
     Ok(checked)
 }
 
-/// Anchors name no log, so they are compared only if the store shows that their node had just one.
-async fn verify_archive(app: &App, scan: &mut Scan) -> Result<(), Failure> {
+/// Returns false if it is damaged. Anchors name no log, so they are compared only if the store shows that their node had
+/// just one.
+async fn verify_archive(app: &App, scan: &mut Scan) -> Result<bool, Failure> {
     let (copy, mut anchors) = (scan.archive().clone(), Vec::new());
     if copy.is_stored() && !copy.has_siblings && !copy.is_abandoned {
         anchors = app
@@ -75,14 +77,11 @@ async fn verify_archive(app: &App, scan: &mut Scan) -> Result<(), Failure> {
         if let Some(next) =
             records.iter().find(|it| heads.get(&it.sequence).is_some_and(|head| *head != it.previous_hash))
         {
-            return Err(Failure::failed(format!(
-                "archive {} is DAMAGED: record {} differs from its anchor",
-                copy.name,
-                next.sequence - 1
-            )));
+            say(format_args!("archive {} is DAMAGED: record {} differs from its anchor", copy.name, next.sequence - 1));
+            return Ok(false);
         }
     }
-    Ok(())
+    Ok(true)
 }
 
 /// Asks each node (or the one given with `--node`) to check its own log.
@@ -105,15 +104,21 @@ pub async fn verify_nodes(app: &App, copies: &[LogCopy], mut coverage: Coverage)
         return Err(error.into());
     }
     // Every record is read, so that a damaged archive fills no gap.
+    let mut is_damaged = answers.iter().any(|(_, answer)| answer.as_ref().is_ok_and(|answer| !answer.intact));
     for mut scan in Scans::new(copies, Wanted::new(Default::default(), &coverage)).due(&coverage) {
-        verify_archive(app, &mut scan).await?;
-        scan.finish(&mut coverage);
+        if verify_archive(app, &mut scan).await? {
+            scan.finish(&mut coverage);
+        } else {
+            is_damaged = true;
+        }
     }
-    let is_damaged = answers.iter().any(|(_, answer)| answer.as_ref().is_ok_and(|answer| !answer.intact));
     coverage.add_review(app, None, None).await;
     let gaps = coverage.assess().gaps;
     let is_complete = |answer: &pb::VerifyAuditResponse| {
-        answer.coverage.as_ref().is_none_or(|node| gaps.iter().all(|(gap, _)| gap.node_id != node.node_id))
+        answer
+            .coverage
+            .as_ref()
+            .is_none_or(|node| gaps.iter().all(|(gap, _)| first_id(gap.node_id) != first_id(node.node_id)))
     };
     let values: Vec<_> = answers
         .iter()

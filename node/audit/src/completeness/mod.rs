@@ -12,6 +12,7 @@ mod node;
 
 use std::{collections::BTreeSet, mem, ops::Range};
 
+use alert_cluster_config::identity::first_id;
 use alert_core::{alert::time::field_ms, pb};
 
 pub use self::{
@@ -101,8 +102,13 @@ impl Facts {
             self.has_silent_node = true;
             return;
         };
-        mem::take(&mut node.missing).into_iter().for_each(|gap| add_gap(&mut self.reported, gap.into()));
-        for gap in mem::take(&mut node.removed_nodes).into_iter().filter(|_| self.scope != Scope::OneNode) {
+        // One node answers for its earlier ids too.
+        let (scope, own_id) = (self.scope, first_id(node.node_id));
+        let is_in_scope = |gap: &pb::AuditGap| scope != Scope::OneNode || first_id(gap.node_id) == own_id;
+        for gap in mem::take(&mut node.missing).into_iter().filter(|gap| gap.node_id == 0 || is_in_scope(gap)) {
+            add_gap(&mut self.reported, gap.into());
+        }
+        for gap in mem::take(&mut node.removed_nodes).into_iter().filter(is_in_scope) {
             self.reporters.insert((node.node_id, gap.node_id));
             add_gap(&mut self.former_logs, gap.into());
         }
@@ -164,7 +170,7 @@ impl Facts {
             || self.absent_logs().any(|gap| gap.log_id == copy.log_id)
             || match self.is_served(copy.node_id) {
                 true => copy.is_abandoned || copy.has_siblings,
-                false => self.scope != Scope::OneNode,
+                false => self.scope != Scope::OneNode || self.absent_logs().any(|gap| gap.node_id == copy.node_id),
             }
     }
 
@@ -302,7 +308,7 @@ fn add_gap(gaps: &mut Vec<Gap>, gap: Gap) {
 
 #[cfg(test)]
 mod tests {
-    use alert_core::alert::time::from_ms;
+    use alert_core::{alert::time::from_ms, audit::Anchor};
 
     use super::*;
     use crate::{NOT_COMPARED, ROLLED_BACK};
@@ -328,6 +334,42 @@ mod tests {
             facts.add_node(Some(pb::AuditCoverage { from: Some(from_ms(first_record_ms)), ..node(1_000_003) }));
             assert_eq!(facts.assess().is_complete(), is_complete);
         }
+    }
+
+    /// Node 2 was rolled back twice, and has then rejoined.
+    fn after_two_rollbacks(scope: Scope) -> Facts {
+        let anchor = |(sequence, minute): (u64, u64)| Anchor { sequence, head: [0; 32], at_ms: minute * 60_000 };
+        let anchors = [10, 5, 12, 6, 20].into_iter().zip(1..).map(anchor).collect();
+        let successor = Member { is_present: true, anchors: vec![anchor((1, 9))], ..Member::default() };
+        let members = [(2, Member { anchors, ..Member::default() }), (1_000_002, successor)].into();
+        let node = NodeFacts { node_id: 1_000_002, now_ms: u64::MAX, members, ..NodeFacts::default() };
+        let mut facts = Facts::new(scope, 0..u64::MAX);
+        facts.add_node(Some(node.coverage(Default::default())));
+        facts
+    }
+
+    #[test]
+    fn a_rollback_outlasts_a_rejoin_and_a_copy_of_the_log_and_each_is_accepted_alone() {
+        for scope in [Scope::Cluster, Scope::OneNode] {
+            let mut facts = after_two_rollbacks(scope);
+            let kinds = |facts: &Facts| Vec::from_iter(facts.gaps().iter().map(|gap| gap.kind));
+            assert_eq!(kinds(&facts), [GapKind::Overwritten, GapKind::Overwritten, GapKind::Removed]);
+            let runs =
+                vec![Run { may_follow: true, first_sequence: 1, first_ms: 0, last_sequence: 21, last_ms: 500_000 }];
+            facts.add_archive(Archive { node_id: 2, is_whole: true, is_closed: true, runs, ..Archive::default() });
+            assert_eq!(kinds(&facts), [GapKind::Overwritten; 2]);
+            facts.accepted.push(pb::AcceptedAuditGap { gap: facts.gaps().pop().map(Into::into), ..Default::default() });
+            assert_eq!(Vec::from_iter(facts.assess().gaps.iter().map(|it| it.1.is_some())), [false, true]);
+        }
+    }
+
+    #[test]
+    fn no_loss_is_accepted_in_advance() {
+        let deleted = |end, until_ms| Gap::deleted("log", 1..end, None, until_ms).unwrap();
+        assert!(deleted(9, Some(5)).includes(&deleted(9, Some(5))));
+        assert!(!deleted(u64::MAX, None).includes(&deleted(9, Some(5))));
+        assert!(deleted(9, Some(5)).check_acceptable(4).is_err());
+        assert!(Gap::unreadable_file("log".into(), 1, 8, "corrupt").check_acceptable(u64::MAX).is_err());
     }
 
     #[test]

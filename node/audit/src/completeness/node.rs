@@ -59,6 +59,7 @@ impl NodeFacts {
         // Anchors from a time that was set back are out of order.
         let own = self.members.get(&self.node_id).into_iter().flat_map(|it| &it.anchors);
         add_anchored(&mut missing, &Vec::from_iter(own.copied().filter(|it| it.at_ms <= self.now_ms)));
+        missing.extend(self.overwritten_in_former_logs());
         missing.iter_mut().filter(|gap| gap.node_id == 0).for_each(|gap| gap.node_id = self.node_id);
         if let Some(retirement) = &self.retirement {
             let is_needed = |gap: &Gap| gap.until_ms.is_none_or(|until_ms| until_ms > retirement.before_ms);
@@ -73,6 +74,19 @@ impl NodeFacts {
             removed_nodes: removed.into_iter().map(Into::into).collect(),
             ..period
         }
+    }
+
+    /// A loss outlasts the id under which it happened, and a copy of that id's log lacks the records too.
+    fn overwritten_in_former_logs(&self) -> impl Iterator<Item = Gap> {
+        let former = self.members.iter().filter(|(id, it)| !it.is_present || is_successor(self.node_id, **id));
+        former.flat_map(|(&node_id, member)| {
+            let mut gaps = Vec::new();
+            add_anchored(
+                &mut gaps,
+                &Vec::from_iter(member.anchors.iter().copied().filter(|it| it.at_ms <= self.now_ms)),
+            );
+            gaps.into_iter().map(move |gap| Gap { node_id, ..gap })
+        })
     }
 
     fn former_logs(&self) -> Vec<Gap> {
