@@ -56,6 +56,7 @@ tests:
       - *ready-lon
       - *voters-lon
       - *state-age-lon
+      - *member-ready-lon
       - {series: 'alertstore_member_ready{job="alertstore",instance="lon",member="edi",member_site="edi",member_kind="voter"}', values: 1x4 0 NaN NaN NaN NaN NaN NaN NaN NaN}
     interval: 1m
     promql_expr_test:
@@ -118,6 +119,18 @@ tests:
     interval: 1m
     promql_expr_test:
       - {expr: *pages, eval_time: 28m, exp_samples: [{labels: '{alertname="AlertStoreSiteDown"}', value: 1}]}
+  - name: a site is dead, and the quorum is lost for two minutes meanwhile
+    input_series:
+      - *may-stop-lon
+      - *voters-lon
+      - {series: 'alertstore_ready{job="alertstore",instance="lon"}', values: 1x11 0x1 1x14}
+      - {series: 'alertstore_state_age_seconds{job="alertstore",instance="lon"}', values: 0x11 60x1 0x14}
+      - {series: 'alertstore_member_ready{job="alertstore",instance="lon",member="edi",member_site="edi",member_kind="voter"}', values: 1x4 0x6 NaN NaN 0x5 1x8}
+    interval: 1m
+    promql_expr_test:
+      - {expr: *pages, eval_time: 28m, exp_samples: [{labels: '{alertname="AlertStoreNoLeader"}', value: 1}, {labels: '{alertname="AlertStoreSiteDown"}', value: 1}]}
+      # It fires at each evaluation from minute 10 to the site's return.
+      - {expr: 'sum(count_over_time(ALERTS{alertname="AlertStoreSiteDown",alertstate="firing"}[1h]))', eval_time: 28m, exp_samples: [{labels: '{}', value: 20}]}
   - name: a site is cut off with its callers
     input_series:
       - *may-stop-lon

@@ -24,10 +24,15 @@ groups:
             * on (instance) group_left (member_site) alertstore_node_info{job="alertstore"})
           / sum by (member_site) (rate(alertstore_search_duration_seconds_count{job="alertstore"}[2m])
             * on (instance) group_left (member_site) alertstore_node_info{job="alertstore"})
+      # No node reports its members without a quorum. These two then keep their value, so that a page does not repeat.
       - record: alertstore:site_without_ready_member
-        expr: max by (member_site) (alertstore_member_ready{job="alertstore"} >= 0) == 0
+        expr: |
+          max by (member_site) (alertstore_member_ready{job="alertstore"} >= 0) == 0
+          or (alertstore:site_without_ready_member and on () absent(alertstore_member_ready{job="alertstore"} >= 0))
       - record: alertstore:missing_voter
-        expr: max by (member, member_site) (alertstore_member_ready{job="alertstore",member_kind="voter"} >= 0) == 0
+        expr: |
+          max by (member, member_site) (alertstore_member_ready{job="alertstore",member_kind="voter"} >= 0) == 0
+          or (alertstore:missing_voter and on () absent(alertstore_member_ready{job="alertstore"} >= 0))
       - alert: AlertStoreNoLeader
         # Only a leader with a quorum keeps any state fresh. This also fires if no node is ready or can be scraped.
         expr: absent(alertstore_state_age_seconds{job="alertstore"} < 5 unless alertstore_ready == 0)
@@ -77,7 +82,9 @@ groups:
           alertstore:site_without_ready_member
           unless on (member_site) (alertstore_node_info{job="alertstore"} and on (instance) alertstore_readiness{job="alertstore"} > 0)
           unless on (member_site) alertstore:site_paged_for_searches
-          unless on () ALERTS{alertstate="firing",alertname=~"AlertStore(NoLeader|CommitsStalled)"}
+          unless on (member_site) (alertstore:site_without_ready_member
+            and on () ALERTS{alertstate="firing",alertname=~"AlertStore(NoLeader|CommitsStalled)"}
+            unless on (member_site) ALERTS{alertstate="firing",alertname="AlertStoreSiteDown"})
         for: 5m
         labels: {severity: page}
         annotations:
@@ -187,7 +194,7 @@ groups:
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: "A member cannot reach {{ $labels.check }}."
+          summary: "A member cannot reach {{ $labels.check }}. 'alertctl status' gives its name and the reason."
           runbook: docs/monitoring.md#cluster-alerts
       - alert: AlertStoreNodeNotReady
         expr: alertstore_ready{job="alertstore"} == 0

@@ -55,7 +55,7 @@ impl Api {
         error: &ApiError,
     ) {
         observe::refused(operation, error);
-        self.searches().refused(operation, &peer.caller, error, 1);
+        self.searches().refused(operation, &peer.caller, error, 1, Duration::MAX);
         let context = message.take_context().unwrap_or_default();
         self.note_refusal(
             operation,

@@ -428,7 +428,8 @@ impl Api {
             error.faults.extend(call.gaps().iter().map(Gap::to_fault));
         }
         observe::refused(call.operation, &error);
-        self.searches().refused(call.operation, call.caller(), &error, call.counts_as);
+        let allowed = call.deadline.saturating_duration_since(call.arrived());
+        self.searches().refused(call.operation, call.caller(), &error, call.counts_as, allowed);
         call.trace.fail(error.code.row().name);
         if matches!(error.code, ErrorCode::Overloaded | ErrorCode::QuotaExceeded) {
             let asked = || call.asked_for_audit.as_ref().unwrap_or(&call.asked).clone();

@@ -1,6 +1,6 @@
 //! Counts searches by outcome. The alert rules page on the shares of "failed" and "incomplete".
 
-use std::any::Any;
+use std::{any::Any, time::Duration};
 
 use alert_core::{
     alert::{Caller, Role},
@@ -16,6 +16,9 @@ use super::{
     operations::{Operation, SCOPED_SEARCH, SEARCH, SEARCH_BATCH},
 };
 use crate::errors::{ApiError, ErrorCode};
+
+/// A healthy store may miss a shorter deadline, so that is the caller's doing.
+const DEADLINE_FAIR_MIN: Duration = Duration::from_millis(50);
 
 /// How a search ended. An answer with several sources has the last outcome that applies.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -55,11 +58,13 @@ impl Outcome {
         sources.iter().map(of_source).fold(freshness, Self::max)
     }
 
-    fn of_error(code: ErrorCode, role: Role) -> Self {
+    /// `allowed` is the time from the call's arrival to its deadline.
+    fn of_error(code: ErrorCode, role: Role, allowed: Duration) -> Self {
         // A partner is refused once it has used its share, which is how the store protects the border from a flood.
         let is_overloaded = code == ErrorCode::Overloaded && role != Role::Partner;
         match code.row().grpc {
             _ if matches!(code, ErrorCode::NodeNotReady | ErrorCode::Stopping) => Self::Unready,
+            Code::Unavailable | Code::DeadlineExceeded if allowed < DEADLINE_FAIR_MIN => Self::Rejected,
             Code::Unavailable | Code::DeadlineExceeded | Code::Internal => Self::Failed,
             _ if is_overloaded => Self::Failed,
             _ => Self::Rejected,
@@ -110,9 +115,9 @@ impl SearchOutcomes {
     }
 
     /// Counts a refused call, if it is a search. It counts once if the number of its queries is not known.
-    pub fn refused(&self, operation: &Operation, caller: &Caller, error: &ApiError, queries: u32) {
+    pub fn refused(&self, operation: &Operation, caller: &Caller, error: &ApiError, queries: u32, allowed: Duration) {
         if operation.is_one_of(&[&SEARCH, &SCOPED_SEARCH, &SEARCH_BATCH]) {
-            self.add(Outcome::of_error(error.code, caller.role), queries.max(1));
+            self.add(Outcome::of_error(error.code, caller.role, allowed), queries.max(1));
         }
     }
 }
@@ -126,15 +131,18 @@ mod tests {
     #[test]
     fn only_an_error_that_the_caller_did_not_cause_is_a_failure() {
         use ErrorCode::*;
+        let second = Duration::from_secs(1);
+        assert_eq!(Outcome::of_error(DeadlineExceeded, Role::Search, second), Outcome::Failed);
+        assert_eq!(Outcome::of_error(DeadlineExceeded, Role::Search, second / 1000), Outcome::Rejected);
         for code in [OfficerUnverifiable, NoQuorum, Behind, AuditUnavailable, Overloaded, Internal] {
-            assert_eq!(Outcome::of_error(code, Role::Search), Outcome::Failed, "{code:?}");
+            assert_eq!(Outcome::of_error(code, Role::Search, second), Outcome::Failed, "{code:?}");
         }
         for code in [OfficerUnverified, QueryInvalid, ContextInvalid, NotPermitted, QuotaExceeded, TokenEpoch] {
-            assert_eq!(Outcome::of_error(code, Role::Search), Outcome::Rejected, "{code:?}");
+            assert_eq!(Outcome::of_error(code, Role::Search, second), Outcome::Rejected, "{code:?}");
         }
-        assert_eq!(Outcome::of_error(NodeNotReady, Role::Search), Outcome::Unready);
-        assert_eq!(Outcome::of_error(Overloaded, Role::Partner), Outcome::Rejected);
-        assert_eq!(Outcome::of_error(NoQuorum, Role::Partner), Outcome::Failed);
+        assert_eq!(Outcome::of_error(NodeNotReady, Role::Search, second), Outcome::Unready);
+        assert_eq!(Outcome::of_error(Overloaded, Role::Partner, second), Outcome::Rejected);
+        assert_eq!(Outcome::of_error(NoQuorum, Role::Partner, second), Outcome::Failed);
     }
 
     #[test]
