@@ -78,7 +78,11 @@ fn finish(unanswered: &[String]) -> Exit {
 }
 
 pub async fn events(app: &App, Events { limit, all }: Events) -> Result<Exit, Failure> {
-    let request = pb::ObservationRequest { events_max: limit, with_brief_events: all, context: None };
+    let request = pb::ObservationRequest {
+        events_max: limit.saturating_add(timeline::SPARE_EVENTS),
+        with_brief_events: all,
+        context: None,
+    };
     let survey = Survey::take(app, request).await?;
     let (timeline, unanswered) =
         (timeline::merge(&survey.observed, &survey.names, limit as usize), survey.unanswered());
@@ -118,6 +122,9 @@ pub async fn links(app: &App) -> Result<Exit, Failure> {
 
 pub async fn acknowledge(app: &App, Acknowledge { check, reason, days, undo }: Acknowledge) -> Result<Exit, Failure> {
     let (mut texts, mut unanswered) = (BTreeSet::new(), Vec::new());
+    if check == "settings" {
+        return Err(Failure::usage("settings that differ cannot be acknowledged; make them equal on all nodes"));
+    }
     if !undo {
         let survey = Survey::take(app, Default::default()).await?;
         let warnings = || survey.observed.iter().flat_map(|it| &it.answer).flat_map(|it| &it.warnings);
@@ -135,7 +142,7 @@ pub async fn acknowledge(app: &App, Acknowledge { check, reason, days, undo }: A
             "For {days} days, 'status --strict' and the alert rules will pass over this warning of '{check}':{listed}"
         )))?;
     }
-    let (texts, reason) = (texts.into_iter().collect(), reason.unwrap_or_default());
+    let (texts, reason, days) = (texts.into_iter().collect(), reason.unwrap_or_default(), if undo { 0 } else { days });
     let request = pb::AcknowledgeWarningsRequest { check: check.clone(), texts, days, reason, context: None };
     app.output.message(&app.client.acknowledge_warnings(request).await?, |answer| match &answer.until {
         Some(until) => format!("the warning of '{check}' is acknowledged until {}", present::time(until)),

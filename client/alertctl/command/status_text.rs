@@ -54,7 +54,7 @@ fn summary(members: &[Member<'_>], is_split: bool, names: &NodeNames) -> String 
     let fails = answers.iter().flat_map(|it| &it.checks).any(|check| !check.ok);
     let verdict = match () {
         () if is_split => "SPLIT",
-        () if answers.is_empty() => "UNKNOWN",
+        () if answers.is_empty() => return "UNKNOWN: no node gave its status; the reasons follow.".into(),
         () if ready.is_empty() => "DOWN",
         () if ready.len() < members.len() || fails => "DEGRADED",
         () => "HEALTHY",

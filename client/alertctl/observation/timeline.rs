@@ -6,6 +6,8 @@ use jiff::{SignedDuration, Timestamp};
 
 use super::{Observed, timestamp};
 
+/// Each node is asked for this many more events than are shown, so that the oldest lines name all who saw them.
+pub const SPARE_EVENTS: u32 = 50;
 /// Nodes that report the same within this time share a line.
 const SAME_WITHIN: SignedDuration = SignedDuration::from_secs(2);
 /// A smaller difference between clocks may be only the delay of an answer.

@@ -31,9 +31,12 @@ impl ChangesSeen {
         *self.membership_cause.lock() = "";
     }
 
-    pub fn leader(&self, health: &Health, id: NodeId, term: u64) {
-        if self.term.lock().replace(term) != Some(term) {
-            let cause = self.leader_cause.lock().take().map(|(_, cause)| cause).unwrap_or_default();
+    pub fn leader(&self, health: &Health, id: NodeId, term: u64, is_own: bool) {
+        let before = self.term.lock().replace(term);
+        if before != Some(term) {
+            let timed_out =
+                (is_own && before.is_some()).then(|| "it had heard no leader for an election timeout".into());
+            let cause = self.leader_cause.lock().take().map(|(_, cause)| cause).or(timed_out).unwrap_or_default();
             health.record(NodeEventKind::Leader, &format!("node {id} is the leader in term {term}"), &cause);
         }
     }

@@ -195,10 +195,10 @@ impl ClusterView {
                 self.seen.leader_ended();
             }
             match leadership {
-                Leadership::Me { term } => self.seen.leader(&self.health, self.own_id, term),
+                Leadership::Me { term } => self.seen.leader(&self.health, self.own_id, term, true),
                 // A node that joins learns the leader's name and address a moment after its id.
                 Leadership::Other(hint) if !hint.address.is_empty() => {
-                    self.seen.leader(&self.health, hint.node_id, hint.term);
+                    self.seen.leader(&self.health, hint.node_id, hint.term, false);
                 }
                 Leadership::Other(_) | Leadership::Unknown => {}
             }

@@ -191,9 +191,9 @@ fn watched(path: &Path, config: &NodeConfig, options: &StartOptions) -> WatchedF
 fn reload(server: &Server, path: &Path, options: &StartOptions, files: &mut WatchedFiles) -> bool {
     let reloaded = load(path).map_err(|error| error.to_string()).and_then(|config| {
         *files = watched(path, &config, options);
-        // A mistake in one does not hold back the other, which may be a revocation.
-        let filter = ops::change_log_filter(&config.log.filter);
-        server.reload(&config).map_err(|error| error.to_string()).and(filter)
+        let refused = ops::change_log_filter(&config.log.filter).err();
+        server.health().set(Condition::LogFilterInvalid, refused.map(|it| format!("the node would not restart: {it}")));
+        server.reload(&config).map_err(|error| error.to_string())
     });
     metrics::gauge!(metric::RELOAD_FAILED).set(f64::from(u8::from(reloaded.is_err())));
     let failure = reloaded.as_ref().err().map(|error| error.replace('\n', " "));

@@ -127,7 +127,8 @@ impl Readmission {
         let request =
             pb::JoinRequest { node_id, name, raft_address, replaces, read_replica: !votes, ..Default::default() };
         self.audit_join(peer.clone(), &request, PROPOSED, deadline).await?;
-        join(&self.node, &request, false, "it asked to rejoin with new data", deadline).await?;
+        let cause = if node_id == certified { "it asked to join" } else { "it asked to rejoin with new data" };
+        join(&self.node, &request, false, cause, deadline).await?;
         self.audit_join(peer, &request, "Ok", deadline).await?;
         Ok(pb::PeerRejoinAnswer::default())
     }

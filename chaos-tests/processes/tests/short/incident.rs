@@ -38,6 +38,7 @@ async fn a_killed_leader_is_told_by_name_in_the_status_the_timeline_the_links_an
     new.configure(|config| config.log.filter = "info,openraft=info".into()).unwrap();
     new.wait_for_log(" openraft::").await.unwrap();
     new.configure(|config| config.log.filter = "inof".into()).unwrap();
-    new.wait_for_log("check 'reload' fails: the changed files are not in force: log filter 'inof'").await.unwrap();
-    assert!(!new.ops("/readyz").await.unwrap().body.contains("need a restart"));
+    new.wait_for_log("check 'log filter' warns: the node would not restart: log filter 'inof'").await.unwrap();
+    let checks = new.ops("/readyz").await.unwrap().body;
+    assert!(!checks.contains("need a restart") && !checks.contains("[FAILED] reload"), "{checks}");
 }

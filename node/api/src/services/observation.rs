@@ -43,7 +43,9 @@ fn validate(asked: &pb::AcknowledgeWarningsRequest, now_ms: u64) -> ApiResult<Op
         return Err(ApiError::field("check", "INVALID", "no check of this name gives warnings"));
     }
     if asked.texts.is_empty() {
-        return Ok(None);
+        let is_meant = asked.days == 0 && asked.reason.is_empty();
+        let advice = "give the texts of the warnings; to end an acknowledgement, give only the check";
+        return if is_meant { Ok(None) } else { Err(ApiError::field("texts", "REQUIRED", advice)) };
     }
     if asked.texts.iter().map(|it| it.len() + 1).sum::<usize>() > TEXTS_BYTES_MAX {
         return Err(ApiError::field("texts", "OUT_OF_RANGE", format!("must have at most {TEXTS_BYTES_MAX} bytes")));

@@ -52,7 +52,8 @@ impl RaftNode {
             None => Some("no quorum has confirmed this node's state yet".into()),
         };
         health.check(Condition::CutOff, cut_off, "confirmed by a quorum");
-        let late = || self.no_quorum().unwrap_or_else(|| self.0.pump.last_failure());
+        let failure = || Some(self.0.pump.last_failure()).filter(|it| !it.is_empty());
+        let late = || self.no_quorum().or_else(failure).unwrap_or_else(|| "no quorum has answered lately".into());
         health.set(Condition::QuorumLate, self.0.pump.without_quorum().then(late));
         health.check(Condition::NoReads, self.0.reads.check_ready().err().map(|error| error.to_string()), "");
         health.check(

@@ -50,7 +50,7 @@ struct Reported {
     since: Instant,
     /// Its check. A member may have lost its name when the condition ends.
     check: String,
-    /// Without their figures.
+    may_be_brief: bool,
     causes: Vec<String>,
 }
 
@@ -89,17 +89,25 @@ impl Journal {
         kept
     }
 
-    /// Reports a raised condition, unless it was reported with this cause. Causes that differ in figures are the same.
+    /// Reports a raised condition, unless it was reported with this cause.
     pub fn note_raised(&mut self, subject: Subject, cause: &str) {
-        let words = || cause.chars().filter(|it| !it.is_ascii_digit());
-        let new =
-            || Reported { since: Instant::now(), check: self.names.in_text(&check_name(subject)), causes: Vec::new() };
+        let is_warning = subject.0.effects().contains(&Effect::Warn);
+        // The figures of a failure are ages and counts that keep growing.
+        let words = || cause.chars().filter(|it| is_warning || !it.is_ascii_digit());
+        // A member that crashes keeps no event of that, so the others must.
+        let is_loss = subject.0 == Condition::MemberUnreachable && self.readiness == Some(Readiness::Fresh);
+        let new = || Reported {
+            since: Instant::now(),
+            check: self.names.in_text(&check_name(subject)),
+            may_be_brief: level(subject.0) != Level::ERROR && !is_loss,
+            causes: Vec::new(),
+        };
         let causes = &mut self.reported.entry(subject).or_insert_with(new).causes;
         if causes.len() == CAUSES_MAX || causes.iter().any(|known| known.chars().eq(words())) {
             return;
         }
         causes.push(words().collect());
-        let verb = if subject.0.effects().contains(&Effect::Warn) { "warns" } else { "fails" };
+        let verb = if is_warning { "warns" } else { "fails" };
         let summary = format!("check '{}' {verb}", check_name(subject));
         self.keep_condition(subject, level(subject.0), &summary, cause);
     }
@@ -109,8 +117,8 @@ impl Journal {
     pub fn note_ended(&mut self, is_raised: impl Fn(&Subject) -> Option<bool>) -> Option<Subject> {
         let mut last = None;
         while let Some(subject) = self.reported.keys().copied().find(|it| is_raised(it) != Some(true)) {
-            let Reported { since, check, causes } = self.reported.remove(&subject)?;
-            let is_brief = since.elapsed() < BRIEF && level(subject.0) != Level::ERROR;
+            let Reported { since, check, may_be_brief, causes } = self.reported.remove(&subject)?;
+            let is_brief = may_be_brief && since.elapsed() < BRIEF;
             let own = self.events.iter_mut().rev().take_while(|it| it.at >= since);
             own.filter(|it| it.subject == Some(subject)).take(causes.len()).for_each(|it| it.is_brief = is_brief);
             // Several conditions may share a check.
@@ -124,6 +132,16 @@ impl Journal {
             last = Some(subject);
         }
         last
+    }
+
+    /// `None` if it has ended.
+    pub fn note_acknowledgement(&mut self, check: &str, reason: Option<&str>) {
+        let summary = match reason {
+            Some(_) => format!("a warning of check '{check}' is acknowledged"),
+            None => format!("the acknowledgement of check '{check}' has ended"),
+        };
+        self.keep(NodeEventKind::Condition, Level::INFO, &summary, reason.unwrap_or_default()).event.check =
+            check.into();
     }
 
     /// Reports a change of readiness.

@@ -55,9 +55,9 @@ pub struct Health(pub(super) Arc<Shared>);
 #[derive(Debug, Default)]
 pub(super) struct Shared {
     findings: Mutex<Findings>,
-    /// These two are locked after `findings`.
-    journal: Mutex<Journal>,
+    /// These two are locked after `findings`, in this order.
     acknowledgements: Mutex<Acknowledgements>,
+    journal: Mutex<Journal>,
     /// One bit for each raised condition.
     raised: [AtomicU64; 2],
     /// One bit for each of their effects.
@@ -234,7 +234,14 @@ impl Health {
     /// Sets the acknowledgements that are in force.
     #[doc(hidden)]
     pub fn set_acknowledgements(&self, in_force: Acknowledgements) {
-        *self.0.acknowledgements.lock() = in_force;
+        let (mut known, mut journal) = (self.0.acknowledgements.lock(), self.0.journal.lock());
+        for check in known.keys().filter(|check| !in_force.contains_key(*check)) {
+            journal.note_acknowledgement(check, None);
+        }
+        for (check, new) in in_force.iter().filter(|(check, new)| known.get(*check) != Some(new)) {
+            journal.note_acknowledgement(check, Some(&new.reason));
+        }
+        *known = in_force;
     }
 
     /// Sets the names by which events call the members.
@@ -340,8 +347,8 @@ impl Health {
 }
 
 fn report_changes(journal: &mut Journal, all: &Findings, raised: u128, readiness: Readiness) {
-    // The readiness tells of a start or a stop, and says enough.
-    let implied = if raised & Condition::IN_TRANSITION == 0 { 0 } else { Condition::ORDINARY };
+    // The readiness tells of a start or a stop, and says enough. A warning may then rest on parts that are not running.
+    let implied = if raised & Condition::IN_TRANSITION == 0 { 0 } else { Condition::ORDINARY | Effect::Warn.mask() };
     let findings = || all.iter().filter(|(_, it)| it.is_raised);
     for (subject, finding) in findings().filter(|(subject, _)| subject.0.bit() & implied == 0) {
         journal.note_raised(*subject, &finding.detail);

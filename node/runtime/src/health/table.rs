@@ -164,6 +164,7 @@ conditions! {
     RecheckPending: "recheck", Warn;
     SearchesUnchecked: "unchecked searches", Warn;
     LargeMessagesDropped: "large messages", Warn;
+    LogFilterInvalid: "log filter", Warn;
 }
 
 const _: () = assert!(Condition::ALL.len() <= u128::BITS as usize, "the raised conditions fit two atomic words");

@@ -41,7 +41,7 @@ async fn each_change_of_leader_membership_and_readiness_is_one_event_with_its_ca
     sleep(60 * SECOND).await;
     assert_eq!(count(&world), before, "a healthy cluster is quiet");
 
-    let conditions = events(&world, 1, NodeEventKind::Condition);
+    let conditions = events(&world, 3, NodeEventKind::Condition);
     assert!(conditions.iter().all(|it| !it.contains("fails")), "the failures of the start were brief: {conditions:?}");
     let told = observe(&world, 1, false);
     assert!(told.brief_events > 0 && told.brief_events as usize + told.events.len() == before);
@@ -51,6 +51,13 @@ async fn each_change_of_leader_membership_and_readiness_is_one_event_with_its_ca
     let leads = format!("node-2 is the leader in term {term}");
     assert_eq!(last(&world, 1, NodeEventKind::Leader), format!("{leads}: an operator asked for it"));
     assert_eq!(last(&world, 3, NodeEventKind::Leader), format!("{leads}: node-1 transferred leadership"));
+
+    world.kill(1).await;
+    sleep(SECOND).await;
+    world.start(1).await;
+    sleep(10 * SECOND).await;
+    let told = events(&world, 3, NodeEventKind::Condition);
+    assert!(told.iter().any(|it| it.starts_with("check 'node-1' fails")), "a short crash is no brief event: {told:?}");
 
     world.kill(2).await;
     sleep(5 * SECOND).await;
@@ -76,7 +83,7 @@ async fn an_acknowledgement_covers_one_text_on_every_node_until_it_ends() {
     let world = World::of(3).await;
     let acknowledge = async |sequence, role, check: &str, texts: &[&str], days| {
         let (check, texts) = (check.into(), texts.iter().map(|it| (*it).into()).collect());
-        let reason = "the third site opens in May".into();
+        let reason = if days == 0 { "" } else { "the third site opens in May" }.into();
         let request = pb::AcknowledgeWarningsRequest { context: change(sequence), check, texts, days, reason };
         let answer = world.api(2).acknowledge_warnings(call(caller(role, "nca"), request)).await;
         sleep(SECOND).await;
@@ -97,9 +104,16 @@ async fn an_acknowledgement_covers_one_text_on_every_node_until_it_ends() {
     world.health(2).raise(Condition::TrustProblem, "known");
     assert_eq!([1, 2, 3].map(state), [passes, fails, warns]);
 
-    acknowledge(4, Role::Operator, "trust", &[], 0).await.unwrap();
+    assert!(refusal(acknowledge(4, Role::Operator, "trust", &[], 1).await).2.contains("give the texts"));
+    acknowledge(5, Role::Operator, "trust", &[], 0).await.unwrap();
     assert_eq!(state(1), warns);
-    acknowledge(5, Role::Operator, "trust", &["known"], 1).await.unwrap();
+    let told = events(&world, 1, NodeEventKind::Condition);
+    let acknowledged = "a warning of check 'trust' is acknowledged: the third site opens in May";
+    assert!(
+        told.ends_with(&[acknowledged.into(), "the acknowledgement of check 'trust' has ended: ".into()]),
+        "{told:?}"
+    );
+    acknowledge(6, Role::Operator, "trust", &["known"], 1).await.unwrap();
     assert_eq!(state(1), passes);
     world.set_skew(1, 2 * 86_400_000);
     sleep(SECOND).await;

@@ -1,6 +1,6 @@
 //! Samples the nodes when the page is requested. Each node is asked directly, so no leader or quorum is needed.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 
 use alert_client::{AlertClient, Error, pb};
 use futures::future::join_all;
@@ -11,7 +11,7 @@ use super::metrics::{Load, Metrics};
 use crate::{
     console::limits::{EVENTS_SHOWN, PLOT_WINDOW, PROBE_DEADLINE, SAMPLE_INTERVAL_MIN},
     exit::Failure,
-    observation::{self, Observed},
+    observation::{self, Observed, timeline::SPARE_EVENTS},
 };
 
 /// One member, as last sampled.
@@ -46,24 +46,33 @@ impl Monitor {
             return Ok(fresh.clone());
         }
         let client = client.with_deadline(client.defaults().deadline.unwrap_or(PROBE_DEADLINE));
-        let mut members = match last.as_ref() {
+        let members = match last.as_ref() {
             Some(last) => last.members(),
             None => client.admin().topology().await?.nodes,
         };
         if members.is_empty() {
             return Err(Failure::failed("no node belongs to a cluster yet"));
         }
-        members.sort_by(|a, b| (&a.data_centre, a.node_id).cmp(&(&b.data_centre, b.node_id)));
-        let earlier = |id| last.iter().flat_map(|last| &last.nodes).find(|node| node.member.node_id == id);
-        let nodes = join_all(members.iter().map(|it| sample_node(&client, it.clone(), earlier(it.node_id))));
-        let events = pb::ObservationRequest { events_max: EVENTS_SHOWN, ..Default::default() };
-        let (mut nodes, observed) = tokio::join!(nodes, observation::ask(&client, &members, &events));
-        // Every other node has a failing check for a node that is down. That is one fault, not several.
-        let silent = nodes.iter().filter(|node| node.status.is_err());
-        let silent = Vec::from_iter(silent.map(|node| format!("node {}", node.member.node_id)));
-        nodes.iter_mut().for_each(|node| node.failing_checks.retain(|check| !silent.contains(&check.name)));
-        Ok(last.insert(Sample { nodes, observed, at: Instant::now(), wall_time: Timestamp::now() }).clone())
+        let ids = |members: &[pb::TopologyNode]| BTreeSet::from_iter(members.iter().map(|it| it.node_id));
+        let (asked, mut sample) = (ids(&members), sample_all(&client, members, last.as_ref()).await);
+        if ids(&sample.members()) != asked {
+            sample = sample_all(&client, sample.members(), last.as_ref()).await;
+        }
+        Ok(last.insert(sample).clone())
     }
+}
+
+async fn sample_all(client: &AlertClient, mut members: Vec<pb::TopologyNode>, last: Option<&Sample>) -> Sample {
+    members.sort_by(|a, b| (&a.data_centre, a.node_id).cmp(&(&b.data_centre, b.node_id)));
+    let earlier = |id| last.iter().flat_map(|last| &last.nodes).find(|node| node.member.node_id == id);
+    let nodes = join_all(members.iter().map(|it| sample_node(client, it.clone(), earlier(it.node_id))));
+    let events = pb::ObservationRequest { events_max: EVENTS_SHOWN + SPARE_EVENTS, ..Default::default() };
+    let (mut nodes, observed) = tokio::join!(nodes, observation::ask(client, &members, &events));
+    // Every other node has a failing check for a node that is down. That is one fault, not several.
+    let silent = nodes.iter().filter(|node| node.status.is_err());
+    let silent = Vec::from_iter(silent.map(|node| format!("node {}", node.member.node_id)));
+    nodes.iter_mut().for_each(|node| node.failing_checks.retain(|check| !silent.contains(&check.name)));
+    Sample { nodes, observed, at: Instant::now(), wall_time: Timestamp::now() }
 }
 
 async fn sample_node(client: &AlertClient, member: pb::TopologyNode, earlier: Option<&Node>) -> Node {
