@@ -51,14 +51,16 @@ pub fn successors(leader: &Voter, others: &[Voter]) -> (Vec<NodeId>, Option<Reas
         // A voter of an old release reports no latency, and counts as neither faster nor slower than the leader.
         let is_slow = limit.is_some() && voter.offer.latency.or(leader.offer.latency) > limit;
         let unreached = if NamedMutant::REACH_IGNORED.is_planted() { 0 } else { voter.unreached };
-        (class(voter), is_slow, unreached, voter.site)
+        // A member that is cut off answers no search, which is worse than slow writes until those fail searches too.
+        ((class(voter), is_slow && is_too_slow(voter)), unreached, is_slow, voter.site)
     };
     let (own, Some(best)) = (rank(leader), others.iter().map(rank).min()) else { return (Vec::new(), None) };
     let reason = match (own, best) {
-        (_, ((true, ..), ..)) => None,
-        (((true, ..), ..), _) => Some(Reason::Unfit),
-        _ if (best.0, best.1) < (own.0, own.1) => Some(Reason::Degraded),
-        _ if (best.0, best.1, best.2) < (own.0, own.1, own.2) => Some(Reason::Reach),
+        (_, (((true, ..), _), ..)) => None,
+        ((((true, ..), _), ..), _) => Some(Reason::Unfit),
+        _ if best.0 < own.0 => Some(Reason::Degraded),
+        _ if (best.0, best.1) < (own.0, own.1) => Some(Reason::Reach),
+        _ if (best.0, best.1, best.2) < (own.0, own.1, own.2) => Some(Reason::Degraded),
         _ => (best < own).then_some(Reason::Site),
     };
     (others.iter().filter(|voter| rank(voter) == best).map(|voter| voter.id).collect(), reason)
@@ -104,6 +106,16 @@ mod tests {
     fn reach_outranks_the_site_but_not_fitness() {
         for (third, reason) in [(Fit, Some(Reason::Reach)), (Impaired, None)] {
             let mut all = voters([(Fit, 5, 0), (Fit, 5, 1), (third, 5, 2)]);
+            (all[0].unreached, all[1].unreached) = (1, 1);
+            assert_eq!(successors(&all[0], &all[1..]).1, reason);
+            assert_eq!(successors(&all[2], &all[..2]).1.is_none(), reason.is_some(), "it is not handed back");
+        }
+    }
+
+    #[test]
+    fn reach_outranks_a_latency_that_fails_no_search() {
+        for (ms, reason) in [(300, Some(Reason::Reach)), (1500, None)] {
+            let mut all = voters([(Fit, 5, 0), (Fit, 5, 0), (Fit, ms, 0)]);
             (all[0].unreached, all[1].unreached) = (1, 1);
             assert_eq!(successors(&all[0], &all[1..]).1, reason);
             assert_eq!(successors(&all[2], &all[..2]).1.is_none(), reason.is_some(), "it is not handed back");
