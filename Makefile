@@ -9,8 +9,8 @@ CARGO := .ci/cargo
 P ?=
 SELECTED = $(if $(P),$(addprefix -p ,$(P) workspace-features),--workspace)
 
-# The commits of the releases, oldest first: 0.1.0, 0.2.0, 0.3.0 and 0.4.0. `make upgrade-test` starts from each.
-RELEASE ?= ca5bf11 bdff472 3428bcad 938f1ec6
+# The commits of the releases, oldest first: 0.1.0 to 0.5.0. `make upgrade-test` starts from each.
+RELEASE ?= ca5bf11 bdff472 3428bcad 938f1ec6 d9836971
 
 # `make demo KEEP=1` leaves the cluster running. The other settings choose the alerts that it imports.
 KEEP ?=

@@ -12,8 +12,12 @@ use prost_reflect::{DynamicMessage, Kind, MessageDescriptor, Value as Field};
 use serde_json::{Value, json};
 
 /// The releases with an HTTP API, and the setting that their clients need.
-const RELEASES: [(&str, Verdicts); 3] =
-    [("0.2.0", Verdicts::Omitted), ("0.3.0", Verdicts::Included), ("0.4.0", Verdicts::Included)];
+const RELEASES: [(&str, Verdicts); 4] = [
+    ("0.2.0", Verdicts::Omitted),
+    ("0.3.0", Verdicts::Included),
+    ("0.4.0", Verdicts::Included),
+    ("0.5.0", Verdicts::Included),
+];
 
 static CONTRACTS: LazyLock<Vec<Contract>> = LazyLock::new(|| {
     let released = RELEASES.map(|(release, verdicts)| {
