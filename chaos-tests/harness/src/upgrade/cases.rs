@@ -1,11 +1,12 @@
 //! The part of a fixture that needs feature version 5: notices on hits, a restriction of an erased alert, a draft
-//! change under the two-officer rule, an added caller, a stored officer policy and a site's maximum age.
+//! change under the two-officer rule, an added caller, a stored officer policy, a site's maximum age, an acknowledged
+//! warning and an accepted audit gap. With the modules that it calls, it causes every command of that feature version.
 
 use alert_client::pb;
 use alert_synth::plain;
 use anyhow::Context;
 
-use super::{fixture::Question, manager};
+use super::{Release, decisions, fixture::Question, manager, sign_in, sites};
 use crate::{process::LocalCluster, traffic::create};
 
 /// No other alert of the fixture has it, so the rule hinders no test.
@@ -13,12 +14,13 @@ const CATEGORY: &str = "judicial-procedure";
 const OFFICER_POLICY: &str = "rules = [{ callers = 'GB/met/*', roles = ['search'], officer = 'certificate' }]";
 
 /// Returns the questions about them, and none before feature version 5.
-pub(super) async fn fill(cluster: &LocalCluster) -> anyhow::Result<Vec<Question>> {
+pub(super) async fn fill(release: &Release, cluster: &LocalCluster) -> anyhow::Result<Vec<Question>> {
     if cluster.client("operator")?.admin().versions().await?.feature_version < 5 {
         return Ok(Vec::new());
     }
     let (bureau, officer) = (manager(cluster, "bureau")?, cluster.client("search")?);
     let mut questions = vec![Question::Restrictions, Question::ApprovalRule];
+    questions.extend(decisions::fill(release, cluster).await?);
     for (number, is_erased) in [(120, false), (121, true)] {
         let alert_id = create(&bureau, plain::person(number, format!("CASE-{number}"))).await?.alert_id;
         let hit = Some(pb::Hit {
@@ -30,9 +32,7 @@ pub(super) async fn fill(cluster: &LocalCluster) -> anyhow::Result<Vec<Question>
             ..Default::default()
         });
         let hit = officer.report_hit(pb::ReportHitRequest { hit, context: None }).await?.hit.context("the hit")?;
-        let kind = pb::RestrictionKind::Blocked.into();
-        let restriction = Some(pb::Restriction { kind, decision: "Order 17".into(), ..Default::default() });
-        bureau.restrict(pb::RestrictRequest { alert_id: alert_id.clone(), restriction, ..Default::default() }).await?;
+        decisions::block(&bureau, alert_id.clone()).await?;
         if is_erased {
             bureau.erase(pb::EraseRequest { alert_id, ground: "court order".into(), context: None }).await?;
         } else {
@@ -53,7 +53,10 @@ pub(super) async fn fill(cluster: &LocalCluster) -> anyhow::Result<Vec<Question>
     let policy = manager(cluster, "policy")?;
     let site = policy.sites(Default::default()).await?.sites.pop().context("the node's site")?.name;
     policy.put_max_age(pb::PutMaxAgeRequest { context: None, site, max_age_s: 600 }).await?;
+    sites::fill(release, cluster).await?;
     questions.push(Question::MaxAges);
+    accept_risks(cluster).await?;
+    sign_in::fill(cluster).await?;
 
     let (name, role, authority) = ("fixture-desk".into(), "search".into(), "met".into());
     let caller = Some(pb::AddedCaller { name, role, authority, ..Default::default() });
@@ -63,4 +66,22 @@ pub(super) async fn fill(cluster: &LocalCluster) -> anyhow::Result<Vec<Question>
     operator.put_officer_policy(pb::PutOfficerPolicyRequest { policy, ..Default::default() }).await?;
     questions.extend([Question::AddedCallers, Question::OfficerPolicy]);
     Ok(questions)
+}
+
+/// Acknowledges a warning, and accepts a gap in the audit log of the barred node.
+async fn accept_risks(cluster: &LocalCluster) -> anyhow::Result<()> {
+    let (check, texts, reason) = ("drain".into(), vec!["the port is out of leadership".into()], "planned work".into());
+    let warnings = pb::AcknowledgeWarningsRequest { context: None, check, texts, days: 1, reason };
+    cluster.client("operator")?.acknowledge_warnings(warnings).await?;
+
+    let gap = Some(pb::AuditGap {
+        node_id: super::access::BARRED_NODE,
+        reason: "the files with records 1 to 4 were deleted or moved to an archive".into(),
+        first_sequence: 1,
+        last_sequence: 4,
+        ..Default::default()
+    });
+    let context = Some(pb::CallContext { justification: "the disk was destroyed".into(), ..Default::default() });
+    cluster.client("auditor")?.accept_audit_gap(pb::AcceptAuditGapRequest { context, gap }).await?;
+    Ok(())
 }

@@ -5,7 +5,8 @@
 //! `identity`, a partner's `copy.sqlite`, and the `token.key` of its cursor. The keys protect nothing else. From
 //! 0.3.0 on, the store also has a shipped log with one more alert, the state has a followed source with hits in both
 //! directions, and `audit/` has a sealed file. From 0.4.0 on, the state has a verified submission, a barred node,
-//! import runs and decisions about followed alerts, and `log/` has the history of the CAs in `trust/`.
+//! import runs and decisions about followed alerts, and `log/` has the history of the CAs in `trust/`. From 0.5.0 on,
+//! `log/` has every command of feature version 5, and the shipped log ends with a comparison of state hashes.
 
 use std::{fs, path::Path, process::Command, time::Duration};
 
@@ -21,7 +22,7 @@ use super::{Release, manager, succeed};
 use crate::{
     audit_log,
     demo::open_agreement,
-    process::{LocalCluster, NodeProcess},
+    process::{LocalCluster, NodeProcess, wait_until},
     traffic::create,
 };
 
@@ -30,6 +31,7 @@ pub const DIRECTORIES: [&str; 3] = ["log", "state", "audit"];
 const PHOTO: &[u8] = b"not a real photo";
 const SEALED_SEARCHES: u64 = 3500;
 const SEALED_FILE_BYTES: usize = 1 << 20;
+const HASH_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 const AGREEMENT: &str = "agreement-fr";
 
 /// The content of `expected.json`.
@@ -41,6 +43,9 @@ pub struct Expected {
     /// The release's `alertd --version`. It is empty before 0.3.0.
     #[serde(default)]
     pub written_by: String,
+    /// The state hash at the last comparison in the shipped log, in hexadecimal. Fixtures before 0.5.0 lack it.
+    #[serde(default)]
+    pub shipped_hash: String,
     answers: Answers,
 }
 
@@ -261,8 +266,10 @@ pub async fn write(release: &Release, file: &Path) -> anyhow::Result<()> {
     questions.extend(super::exchange::fill(&cluster, &partner).await?);
     if is_0_4_0_or_later {
         questions.push(super::runs::fill(&cluster).await?);
-        questions.extend(super::cases::fill(&cluster).await?);
+        questions.extend(super::cases::fill(release, &cluster).await?);
         super::trust::fill(&cluster, &node, &place.path().join("trust")).await?;
+        // This takes effect at the next start, which ships the log.
+        node.configure(|config| config.storage.hash_check_interval_s = HASH_CHECK_INTERVAL.as_secs())?;
     }
     alertctl("partner-fr", &["copy", "--once", &path("copy.sqlite")]).await?;
     fs::copy(node.config()?.tls.token_key.context("the token key")?, path("token.key"))?;
@@ -270,10 +277,6 @@ pub async fn write(release: &Release, file: &Path) -> anyhow::Result<()> {
     tokio::time::sleep(Duration::from_secs(2)).await;
     let answers = Answers::record(questions, &cluster, &node).await?;
     let written_by = succeed(Command::new(release.program("alertd")).arg("--version").output()?)?.trim().to_owned();
-    fs::write(
-        place.path().join("expected.json"),
-        serde_json::to_vec_pretty(&Expected { receipt, disclosed, written_by, answers })?,
-    )?;
 
     node.kill()?;
     for (name, directory) in DIRECTORIES.iter().zip(node.directories()?) {
@@ -296,11 +299,24 @@ pub async fn write(release: &Release, file: &Path) -> anyhow::Result<()> {
     succeed(node.run_verb(&["backup".as_ref(), "--to".as_ref(), place.path().join("backup").as_os_str()])?)?;
     alertctl("operator", &["backup", "--to", &store]).await?;
     create(&manager(&cluster, "bureau")?, known::numbered("shipped", 7)).await?;
+    let shipped_hash = if is_0_4_0_or_later { compared_hash(&cluster).await? } else { String::new() };
     // A stopping node uploads the rest of its logs.
     node.terminate(Duration::from_secs(60)).await?;
+    let expected = Expected { receipt, disclosed, written_by, shipped_hash, answers };
+    fs::write(place.path().join("expected.json"), serde_json::to_vec_pretty(&expected)?)?;
     // RocksDB's own text logs name this machine's paths.
     let tar = ["--exclude=LOG", "--exclude=LOG.old.*", "--owner=0", "--group=0", "--numeric-owner", "-czf"];
     succeed(Command::new("tar").args(tar).arg(file).arg("-C").arg(place.path()).arg(".").output()?).map(drop)
+}
+
+/// Returns the state hash once it has lasted long enough for the leader to compare it through the log.
+async fn compared_hash(cluster: &LocalCluster) -> anyhow::Result<String> {
+    wait_until("a state that does not change", Duration::from_secs(60), || async {
+        let hash = cluster.status(1).await?.state_hash;
+        tokio::time::sleep(3 * HASH_CHECK_INTERVAL).await;
+        Ok((cluster.status(1).await?.state_hash == hash).then_some(hash))
+    })
+    .await
 }
 
 /// Writes data of every kind: some before a snapshot, and some that is only in the write-ahead logs. Returns the questions

@@ -5,16 +5,19 @@
 //! * [`fixture`]: data that a release wrote, and the check that a later build finds all of it
 //! * [`exchange`]: the part of that data that needs a partner state
 //! * `access`: the part that needs an officer policy and a second node
-//! * `cases`: the part that needs feature version 5
+//! * `cases`: the part that needs feature version 5, with [`decisions`], `sign_in` and `sites`
 //! * [`runs`], [`trust`]: its import runs and its trust history
 
 mod access;
 mod cases;
+pub mod decisions;
 pub mod exchange;
 pub mod fixture;
 mod reversal;
 pub mod rolling;
 pub mod runs;
+mod sign_in;
+mod sites;
 pub mod trust;
 
 use std::{

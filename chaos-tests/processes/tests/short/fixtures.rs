@@ -1,21 +1,29 @@
 //! This build opens and restores the data of every release, from `chaos-tests/fixtures`.
 
 use std::{
+    collections::BTreeSet,
     fs,
     path::{Path, PathBuf},
     process::Command,
+    sync::Arc,
 };
 
 use alert_client::{AlertClient, codes};
-use alert_core::state::{
-    COMMAND_LEVEL,
-    family::{FIRST_LAYOUT_VERSION, LAYOUT_VERSION},
+use alert_core::{
+    alert::StoredAlert,
+    codec,
+    state::{
+        self, COMMAND_LEVEL, Caches, MemoryView, Meta, View,
+        command::{self, Batch},
+        family::{FIRST_LAYOUT_VERSION, Family, LAYOUT_VERSION},
+    },
 };
 use alert_harness::{
     audit_log,
     process::{LocalCluster, NodeProcess, wait_until},
     traffic::create,
     upgrade::{
+        decisions::{BLOCKED_TWICE, LISTED, OUTRANKED, SCHEDULED},
         exchange::{self, BLOCKED, CERTIFIED, THEIRS},
         fixture::{BARRED_NODE, DIRECTORIES, Expected},
         runs::{MISTAKEN, OVERWRITTEN},
@@ -23,7 +31,18 @@ use alert_harness::{
     },
 };
 use alert_proto::v1 as pb;
-use alert_synth::known;
+use alert_runtime::seam::Host;
+use alert_storage::{
+    Stopped,
+    data_directory::DirectoryOptions,
+    engine::{
+        Engines,
+        rocks::{RocksEngines, RocksSettings},
+    },
+    inspect,
+};
+use alert_synth::{known, plain};
+use prost::Message;
 
 use crate::{
     desk::{Desk, Form, until_shown},
@@ -31,8 +50,10 @@ use crate::{
     stage::{LIMIT, bureau},
 };
 
-/// The storage layout and feature version of each fixture: releases 0.1.0, 0.2.0, 0.3.0, none, 0.4.0 and none.
+/// The storage layout and feature version of each fixture: releases 0.1.0, 0.2.0, 0.3.0, none, 0.4.0 and 0.5.0.
 const FORMATS: [(u32, u32); 6] = [(5, 0), (5, 2), (6, 3), (7, 3), (8, 4), (8, 5)];
+/// The key prefix of the register of restrictions in feature version 5. An alert id follows.
+const REGISTER: &str = "restrictions of alerts/";
 
 fn fixtures() -> impl Iterator<Item = PathBuf> {
     let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("../fixtures");
@@ -168,6 +189,162 @@ async fn the_blocks_of_feature_versions_4_and_5_are_in_the_register() {
         let list = || async { Ok(bureau.restrictions(Default::default()).await.ok()) };
         let alerts = wait_until("the migration", LIMIT, list).await.unwrap().alerts;
         assert_eq!(alerts.iter().filter(|it| it.source == "DE-ALERTS").count(), 2, "{alerts:?}");
+    }
+}
+
+/// Opens the directories of a node that is not running.
+fn stopped(node: &NodeProcess) -> Stopped {
+    let ([log, state, _], cluster_id) = (node.directories().unwrap(), node.config().unwrap().node.cluster_id);
+    let engines: Arc<dyn Engines> = Arc::new(RocksEngines::new(RocksSettings::default()));
+    Stopped::open(&Host::real(), &engines, &DirectoryOptions { log, state, cluster_id, node_id: node.id() }).unwrap()
+}
+
+/// The data directories of a fixture, as the release left them.
+fn open(fixture: &Path) -> (LocalCluster, Expected, Stopped) {
+    let (cluster, place) = (cluster(1), tempfile::tempdir().unwrap());
+    let (expected, node) = (Expected::unpack(fixture, place.path()).unwrap(), cluster.node(1).unwrap());
+    copy_directories(place.path(), &node);
+    (cluster, expected, stopped(&node))
+}
+
+/// The batches of the Raft log, from its first entry to the last one that the state has applied.
+async fn applied_batches(node: &Stopped) -> Vec<Batch> {
+    let applied = node.state().unwrap().read().unwrap().position().applied_index().unwrap();
+    let entries = inspect::entries(&node.log().unwrap(), 0, applied + 1).await.unwrap();
+    assert_eq!(entries.last().unwrap().log_id.index, applied);
+    entries.iter().filter_map(inspect::batch_of).map(|bytes| codec::decode(bytes).unwrap()).collect()
+}
+
+/// Adds the name of `command` and of each command inside it.
+fn add_names(command: &command::Command, names: &mut BTreeSet<String>) {
+    use command::Command::{Audited, Group, InRun, Prepared};
+    let name = format!("{command:?}").replace("Site(", "Site.");
+    names.insert(name.chars().take_while(|it| it.is_alphabetic() || *it == '.').collect());
+    match command {
+        Audited { command, .. } | InRun { command, .. } | Prepared { command, .. } => add_names(command, names),
+        Group { commands } => commands.iter().for_each(|it| add_names(it, names)),
+        _ => {}
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_fixture_of_0_5_0_has_every_command_and_key_of_feature_version_5() {
+    let (_cluster, expected, node) = open(&fixtures().nth(5).unwrap());
+    assert_eq!(expected.written_by, "alertd 0.5.0 (d983697)");
+
+    let mut names = BTreeSet::new();
+    for proposal in applied_batches(&node).await.iter().flat_map(|it| &it.proposals) {
+        add_names(&proposal.command, &mut names);
+    }
+    let commands = "Revert PutApprovalRule DraftChange PutCaller PutOfficerPolicy AcknowledgeWarnings Prepared Group \
+        AcceptAuditGap NameOfficer Site.PutMaxAge Site.Drain Site.Demote Site.ReportRecheck Site.ReportUnchecked";
+    for command in commands.split(' ') {
+        assert!(names.contains(command), "the log has no {command}: {names:?}");
+    }
+
+    // The key "unregistered restrictions" exists only while a state of feature version 4 is migrated.
+    let sources = [REGISTER, "restriction index/", "restricted scopes/", "draft changes/"];
+    let rules = [
+        "approval rule",
+        "added callers/",
+        "officer policy",
+        "version of callers",
+        "sites",
+        "unchecked searches",
+        "acknowledged warnings",
+        "accepted audit gaps/",
+        "pinned anchors/",
+        "officer names/",
+    ];
+    let view = node.state().unwrap().read().unwrap();
+    for (family, prefixes) in [(Family::Sources, &sources[..]), (Family::Rules, &rules)] {
+        for prefix in prefixes {
+            assert!(!entries(&view, family, prefix).is_empty(), "the state has no key '{prefix}'");
+        }
+    }
+}
+
+/// The keys with this prefix, and their values.
+fn entries(view: &dyn View, family: Family, prefix: &str) -> Vec<(Vec<u8>, Vec<u8>)> {
+    let mut entries = Vec::new();
+    state::scan_prefix(view, family, prefix.as_bytes(), |key, value| {
+        entries.push((key.to_vec(), value.to_vec()));
+        Ok(true)
+    })
+    .unwrap();
+    entries
+}
+
+/// The current version of each alert on a synthetic person, with its state.
+fn alerts_of(view: &dyn View, person: u64) -> Vec<(pb::AlertState, pb::Alert)> {
+    let decode = |value: &[u8]| {
+        let StoredAlert { header, alert } = StoredAlert::decode(value).unwrap();
+        (header.state.try_into().unwrap(), pb::Alert::decode(&alert[..]).unwrap())
+    };
+    // An ended alert has its content only in the history, whose keys start with the alert's id.
+    let [current, history] = [Family::Alerts, Family::History].map(|family| entries(view, family, ""));
+    let is_on_person = |value: &[u8]| format!("{:?}", decode(value).1.identities).contains(&plain::passport(person));
+    let versions = Vec::from_iter(current.iter().chain(&history).filter(|(_, value)| is_on_person(value)));
+    let alerts = current.iter().filter(|(id, _)| versions.iter().any(|(key, _)| key.starts_with(id)));
+    alerts.map(|(_, value)| decode(value)).collect()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_fixture_of_0_5_0_has_waiting_scheduled_restricted_and_decided_alerts() {
+    use pb::AlertState::{Active, Deleted, Scheduled, Waiting};
+    let (_cluster, _, node) = open(&fixtures().nth(5).unwrap());
+    let view = node.state().unwrap().read().unwrap();
+    let [narrowed, cancelled, erased, untouched] = LISTED;
+    for (person, expected) in [
+        (OUTRANKED, &[(Waiting, 0), (Active, 0)][..]),
+        (SCHEDULED, &[(Scheduled, 0)]),
+        (BLOCKED_TWICE, &[(Active, 1), (Active, 1)]),
+        (narrowed, &[(Active, 0)]),
+        (cancelled, &[(Deleted, 0)]),
+        (erased, &[]),
+        (untouched, &[(Active, 0)]),
+    ] {
+        let summary = |(state, alert): (_, pb::Alert)| (state, alert.lifecycle.unwrap().restrictions.len());
+        let mut found = Vec::from_iter(alerts_of(&view, person).into_iter().map(summary));
+        found.sort();
+        assert_eq!(found, expected, "the states and numbers of restrictions of person {person}");
+    }
+    // The restrictions of ended and erased alerts are only in the register.
+    let state_of = |(key, _): (Vec<u8>, _)| {
+        let stored = view.get(Family::Alerts, &key[REGISTER.len()..]).unwrap();
+        stored.map(|it| StoredAlert::decode(&it).unwrap().header.state.try_into().unwrap())
+    };
+    let restricted = BTreeSet::from_iter(entries(&view, Family::Sources, REGISTER).into_iter().map(state_of));
+    assert_eq!(restricted, [None, Some(Active), Some(Deleted)].into());
+
+    let narrowed = alerts_of(&view, narrowed).remove(0).1;
+    assert!(format!("{narrowed:?}").contains("\"sync:"), "{narrowed:?}");
+    assert_eq!(narrowed.core.unwrap().distribution.unwrap().deny, [pb::Party::new("FR")]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_whole_log_of_every_release_since_0_4_0_replays_to_its_state_hash() {
+    for fixture in fixtures().skip(4) {
+        let (_cluster, _, node) = open(&fixture);
+        let (mut view, mut caches) = (MemoryView::default(), Caches::default());
+        for batch in applied_batches(&node).await {
+            view.write(state::apply(&view, &mut caches, &[batch]).unwrap().writes);
+        }
+        assert_eq!(Meta::read(&view).unwrap(), **node.state().unwrap().read().unwrap().meta(), "{fixture:?}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_shipped_log_of_every_release_since_0_5_0_replays_to_its_state_hash() {
+    for fixture in fixtures().skip(5) {
+        let (cluster, place) = (cluster(2), tempfile::tempdir().unwrap());
+        let (expected, node) = (Expected::unpack(&fixture, place.path()).unwrap(), cluster.node(2).unwrap());
+        let [store, identity] = ["store", "identity"].map(|name| place.path().join(name).display().to_string());
+        node.configure(|config| config.tls.token_key = Some(place.path().join("token.key"))).unwrap();
+        restore(&node, &["--from", &store, "--identity", &identity]);
+        // The mark is the hash that this build had when it replayed the last `MarkHash`.
+        let mark = state::read_hash_mark(&stopped(&node).state().unwrap().read().unwrap()).unwrap().unwrap();
+        assert_eq!(format!("{:032x}", mark.hash), expected.shipped_hash, "{fixture:?}");
     }
 }
 
