@@ -89,7 +89,8 @@ pub fn written(app: &App, answer: &pb::WriteResponse) -> Result<Exit, Failure> {
         let row = [answer.alert_id.clone(), answer.version.to_string(), state_name(answer.state())];
         table(["ID", "VERSION", "STATE"], [row])
     })?;
-    Ok(Exit::Ok)
+    let is_held_back = answer.warnings.iter().any(|it| it.code == alert_base::fault::HELD_BACK);
+    Ok(if is_held_back { Exit::Partial } else { Exit::Ok })
 }
 
 /// The version that a change stands on: as given, or the current one.
@@ -152,6 +153,9 @@ pub struct Restrict {
     /// The decision that the restriction is based on.
     #[arg(long)]
     decision: String,
+    /// Reach the owner's alerts on this subject in every category; default: only in this alert's.
+    #[arg(long)]
+    whole_person: bool,
     /// Start time; default: now.
     #[arg(long, value_parser = time)]
     from: Option<prost_types::Timestamp>,
@@ -195,6 +199,7 @@ pub async fn restrict(app: &App, arguments: Restrict) -> Result<Exit, Failure> {
         decision: arguments.decision,
         from: arguments.from,
         until: arguments.until,
+        whole_person: arguments.whole_person,
         ..Default::default()
     };
     let request = pb::RestrictRequest {

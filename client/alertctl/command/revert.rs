@@ -26,11 +26,14 @@ pub struct Revert {
     /// Fail unless the alert has this version; default: the current version.
     #[arg(long)]
     expected_version: Option<u64>,
+    /// Also take the bureau's cancellation of the alert back.
+    #[arg(long)]
+    revive: bool,
 }
 
-pub async fn run(app: &App, Revert { id, to, expected_version }: Revert) -> Result<Exit, Failure> {
+pub async fn run(app: &App, Revert { id, to, expected_version, revive }: Revert) -> Result<Exit, Failure> {
     let expected_version = version(app, &id, expected_version).await?;
-    let request = pb::RevertRequest { context: None, alert_id: id, expected_version, to_version: to };
+    let request = pb::RevertRequest { context: None, alert_id: id, expected_version, to_version: to, revive };
     let answer = app.client.revert(request).await?;
     let exit = written(app, &answer)?;
     if !app.output.is_json() {
@@ -66,6 +69,9 @@ pub fn remedy(alert: &pb::AlertBeforeRun) -> Option<String> {
     match (alert.version_before, alert.state()) {
         (_, pb::AlertState::Expired) | (0, pb::AlertState::Deleted) => None,
         (0, _) => Some(format!("alertctl cancel {alert_id} --reason error")),
-        (before, _) => Some(format!("alertctl revert {alert_id} --to {before} --expected-version {version}")),
+        (before, state) => {
+            let revive = if state == pb::AlertState::Deleted { " --revive" } else { "" };
+            Some(format!("alertctl revert {alert_id} --to {before} --expected-version {version}{revive}"))
+        }
     }
 }

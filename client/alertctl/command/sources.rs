@@ -115,8 +115,10 @@ const INCOMPLETE: &str = "INCOMPLETE";
 
 fn state(record: &pb::SourceRecord) -> &'static str {
     match record.last_sync.unwrap_or_default().rejected {
-        _ if record.is_stale && record.synced_at.is_some() => "STALE",
-        0 => FRESH,
+        rejected if record.is_stale && (record.synced_at.is_some() || rejected == 0 && !record.is_unfinished) => {
+            "STALE"
+        }
+        0 if !record.is_unfinished => FRESH,
         _ => INCOMPLETE,
     }
 }

@@ -2,6 +2,7 @@
 
 use std::{collections::HashSet, fs::File, io};
 
+use alert_base::fault::HELD_BACK;
 use alert_client::{Timestamp, codes, pb, present};
 use alert_formats::lists::Destination;
 use futures::{StreamExt, stream};
@@ -41,7 +42,8 @@ impl Draft {
 /// The call that writes an entry outside the stream.
 #[derive(Clone, Copy)]
 enum Call<'a> {
-    /// The entry has validation errors, which may be repaired.
+    /// The entry has validation errors, which may be repaired. Or it was held back as a renumbered one, and the store
+    /// may have seen since that the list still has the former number.
     Import,
     /// An import does not revive an alert that has ended.
     Create,
@@ -61,8 +63,21 @@ struct Writer<'a> {
     repaired: Mutex<Vec<String>>,
 }
 
-/// The change and its alert, or the reason for the rejection.
-type Written = Result<(Change, Stored), String>;
+/// The change and its alert.
+type Written = Result<(Change, Stored), Refused>;
+
+enum Refused {
+    /// The bureau has cancelled, erased or transferred the entry's alert.
+    HeldBack,
+    /// With the reason.
+    Rejected(String),
+}
+
+/// True if the entry sets an end of its own, which has passed.
+fn is_over(alert: &pb::Alert) -> bool {
+    let ends = alert.core.iter().flat_map(|it| [it.requested_expiry, it.decision.as_ref().and_then(|it| it.ends_at)]);
+    ends.flatten().any(|it| it.seconds <= jiff::Timestamp::now().as_second())
+}
 
 pub async fn apply(
     target: Target<'_>,
@@ -72,12 +87,13 @@ pub async fn apply(
     revive_expired: bool,
     report: &mut Report,
 ) -> Result<(), Failure> {
-    let written = Writer { target, destination, list, plan, revive_expired, repaired: Mutex::default() }
+    let (written, superseded) = Writer { target, destination, list, plan, revive_expired, repaired: Mutex::default() }
         .write_all(report)
         .await?;
 
     // An import of a foreign alert has started a new period already.
     let due = plan.due.iter().map(|index| &plan.held[*index]);
+    let due = due.filter(|held| !superseded.iter().any(|it| plan.held[*it].id == held.id));
     let due = due.filter(|held| held.key.party == plan.home || !written.contains(&held.id));
     let extension = |held: &Held| pb::ExtendRequest {
         alert_id: held.id.clone(),
@@ -87,7 +103,8 @@ pub async fn apply(
     };
     count(due.clone().zip(target.extend(due.map(extension)).await?), Change::Renewed, report);
 
-    let gone = plan.gone.iter().map(|index| &plan.held[*index]).filter(|held| !written.contains(&held.id));
+    let gone =
+        plan.gone.iter().chain(&superseded).map(|index| &plan.held[*index]).filter(|held| !written.contains(&held.id));
     count(gone.clone().zip(target.cancel(gone.map(cancellation)).await?), Change::Cancelled, report);
     Ok(())
 }
@@ -122,9 +139,9 @@ impl<'a> Writer<'a> {
         Draft { slot: listed.slot, digest: listed.digest, list_date, notes }
     }
 
-    /// Returns the ids of the alerts that were written.
-    async fn write_all(&self, report: &mut Report) -> Result<HashSet<String>, Failure> {
-        let (mut streamed, mut singles, mut ids) = (Vec::new(), Vec::new(), HashSet::new());
+    /// Returns the ids of the alerts that were written, and the stored alerts whose entries have become ended ones.
+    async fn write_all(&self, report: &mut Report) -> Result<(HashSet<String>, Vec<usize>), Failure> {
+        let (mut streamed, mut singles, mut ids, mut superseded) = (Vec::new(), Vec::new(), HashSet::new(), Vec::new());
         let reference = |write: Write| &self.list.entries[write.entry].reference;
         let mut settle = |write: Write, written: Written| match written {
             Ok((change, Stored { id, is_held_back, has_open_hits, damage })) => {
@@ -136,10 +153,18 @@ impl<'a> Writer<'a> {
                 report.add(change, reference(write));
                 ids.insert(id);
             }
-            Err(cause) => {
-                report.missing.add(self.list.entries[write.entry].slot.read(&self.list.file).ok());
-                report.reject(reference(write), &cause);
-            }
+            Err(refused) => match (refused, self.list.entries[write.entry].slot.read(&self.list.file).ok()) {
+                (Refused::Rejected(cause), alert) if !alert.as_ref().is_some_and(is_over) => {
+                    report.missing.add(alert);
+                    report.reject(reference(write), &cause);
+                }
+                _ => {
+                    report.ended.push(reference(write).clone());
+                    let is_removable =
+                        |it: &usize| report.incomplete.is_none() && self.plan.held[*it].is_synchronised();
+                    superseded.extend(write.held.filter(is_removable));
+                }
+            },
         };
         for &write in &self.plan.writes {
             match write.held.map(|held| &self.plan.held[held]) {
@@ -172,7 +197,7 @@ impl<'a> Writer<'a> {
             settle(write, written?);
         }
         self.repaired.lock().iter().for_each(|errors| report.warn("left-out", format_args!("{errors}")));
-        Ok(ids)
+        Ok((ids, superseded))
     }
 
     /// The change that an import made, or else the call to try next.
@@ -214,18 +239,14 @@ impl<'a> Writer<'a> {
                     }
                 }
                 Call::CreateExpired if !self.revive_expired => {
-                    return Ok(Err(
-                        "its alert has expired: raise its source version, or pass --revive-expired, which \
-                                   drops its restrictions before feature version 5"
-                            .into(),
-                    ));
+                    let advice = "its alert has expired: raise its source version, or pass --revive-expired";
+                    return Ok(Err(Refused::Rejected(advice.into())));
                 }
                 Call::Create | Call::CreateExpired
                     if alert.lifecycle.as_ref().is_some_and(|it| !it.restrictions.is_empty()) =>
                 {
-                    return Ok(
-                        Err("its alert has ended; to revive it with its restrictions, raise its version".into()),
-                    );
+                    let advice = "its alert has ended; to revive it with its restrictions, raise its version";
+                    return Ok(Err(Refused::Rejected(advice.into())));
                 }
                 Call::Create | Call::CreateExpired => {
                     match self.target.create(&alert).await? {
@@ -243,6 +264,9 @@ impl<'a> Writer<'a> {
                 },
             };
             let errors: Vec<_> = faults.into_iter().filter(|fault| !fault.warning).collect();
+            if errors.iter().any(|it| it.code == HELD_BACK) {
+                return Ok(Err(Refused::HeldBack));
+            }
             let is_first = first_errors.is_none();
             let first = first_errors.get_or_insert_with(|| describe(&errors));
             let Some(repaired) = repair(&alert, &errors, self.destination) else { break };
@@ -250,6 +274,6 @@ impl<'a> Writer<'a> {
             self.repaired.lock().extend(is_first.then(|| format!("{reference}: left out {first}")));
             alert = repaired;
         }
-        Ok(Err(first_errors.unwrap_or_default()))
+        Ok(Err(Refused::Rejected(first_errors.unwrap_or_default())))
     }
 }

@@ -9,7 +9,7 @@ use std::{
     sync::Arc,
 };
 
-use alert_base::{party, spelling::fold};
+use alert_base::{SYNC_KEYWORD_PREFIX, party, spelling::fold};
 use alert_client::{pb, present, prost::Message, serde_json};
 use alert_formats::{
     Error, Input, Layout,
@@ -19,9 +19,6 @@ use alert_formats::{
 
 use super::{loss::Details, refused, report::Report};
 use crate::{command::import::record::Record, exit::Failure, input};
-
-/// Starts the keyword that holds the digest of an alert's entry.
-const DIGEST_PREFIX: &str = "sync:";
 
 /// What identifies an alert within a source.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
@@ -53,7 +50,7 @@ pub fn source(alert: &pb::Alert) -> Option<&pb::Source> {
 
 /// Removes the digest from an alert's keywords and returns it. An internal section that is then empty goes too.
 pub fn take_digest(alert: &mut pb::Alert) -> Option<u128> {
-    let parse = |keyword: &String| u128::from_str_radix(keyword.strip_prefix(DIGEST_PREFIX)?, 16).ok();
+    let parse = |keyword: &String| u128::from_str_radix(keyword.strip_prefix(SYNC_KEYWORD_PREFIX)?, 16).ok();
     let internal = alert.internal.as_mut()?;
     let digest = internal.keywords.iter().find_map(parse);
     internal.keywords.retain(|keyword| parse(keyword).is_none());
@@ -66,7 +63,7 @@ fn hash(bytes: &[u8]) -> u128 {
 }
 
 pub fn put_digest(alert: &mut pb::Alert, digest: u128) {
-    alert.internal.get_or_insert_default().keywords.push(format!("{DIGEST_PREFIX}{digest:032x}"));
+    alert.internal.get_or_insert_default().keywords.push(format!("{SYNC_KEYWORD_PREFIX}{digest:032x}"));
 }
 
 /// The position of an alert in the temporary file.
@@ -185,6 +182,11 @@ impl List {
             return Err(refused("the file has no entries; to end a source's alerts, use `cancel`"));
         }
         Ok(list)
+    }
+
+    /// Tells this list from any other.
+    pub fn hash(&self) -> u64 {
+        self.entries.iter().fold(0, |sum, entry| sum.wrapping_add(entry.digest as u64))
     }
 
     /// The entry that had this reference before a merge.

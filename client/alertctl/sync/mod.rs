@@ -3,7 +3,7 @@
 //! 1. `list` reads all files into a temporary file. A corrupt file stops the run before anything is written.
 //! 2. `plan` compares the list with an export of the source. Each stored alert carries the digest of its entry.
 //! 3. `apply` writes additions and updates first, and removals last.
-//! 4. A complete sync is recorded in the source's record.
+//! 4. The source's record has the unwritten entries as a gap meanwhile, and then the complete sync.
 //!
 //! A run keeps no state of its own, so an interrupted one can be repeated.
 
@@ -40,6 +40,9 @@ use crate::{
 /// Clocks and time zones differ, so a list may be dated up to a day ahead.
 const DATE_AHEAD_SECONDS_MAX: i64 = 86_400;
 
+/// Up to this many writes are previewed, to find those that the store holds back.
+const TRIAL_WRITES_MAX: usize = 256;
+
 /// Arguments of `sync`.
 #[derive(Args)]
 pub struct Sync {
@@ -68,8 +71,7 @@ pub struct Sync {
     /// Accept a list that is older than the one in the store.
     #[arg(long)]
     allow_older: bool,
-    /// Make new alerts for entries whose alerts have expired. Before feature version 5, they lack the old
-    /// alerts' restrictions.
+    /// Make new alerts for entries whose alerts have expired.
     #[arg(long)]
     revive_expired: bool,
     #[command(flatten)]
@@ -121,7 +123,7 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
         return Err(refused(format!("{loss}: check the file, then pass --yes")));
     }
     let allowed = |count: usize| (count * usize::from(arguments.max_removed) / 100).max(1).min(count.saturating_sub(1));
-    let (gone, held) = (plan.gone.len(), plan.held.len());
+    let (gone, held) = (plan.gone.len(), plan.held.len() - plan.of_others.len());
     let is_too_many = gone > allowed(held) && arguments.max_removed < 100 && !app.yes;
     let too_many = || format!("{gone} of {held} alerts would be removed: check the file, then pass --yes");
     // A replayed delta would remove entries that have been listed again since.
@@ -134,6 +136,8 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
         report.kept =
             std::mem::take(&mut plan.gone).into_iter().map(|held| plan.held[held].key.reference.clone()).collect();
     }
+    report.kept.extend(plan.of_others.iter().map(|held| plan.held[*held].key.reference.clone()));
+    report.of_others = plan.of_others.len();
 
     let is_idle = plan.writes.is_empty() && plan.gone.is_empty();
     let apply = async |preview: Option<&Total>, report: &mut Report| {
@@ -147,11 +151,25 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
 
     // Until a first sync is complete, its entries count as not stored.
     let is_whole = !list.is_delta && !list.is_excerpt;
-    let is_first = before.is_none() && is_whole;
+    let is_first = is_whole && record.as_ref().is_none_or(Record::is_new);
     if let Some(record) = record.as_ref().filter(|_| is_first && !arguments.dry_run && !list.entries.is_empty()) {
         let mut all = Missing::default();
         list.entries.iter().for_each(|entry| all.add(entry.slot.read(&list.file).ok()));
         record.put_gap(&all, true, None).await?;
+    }
+    let step = pb::SyncStep { list_hash: list.hash(), ..Default::default() };
+    if let Some(record) = record.as_ref().filter(|it| it.records_steps && !arguments.dry_run) {
+        // Entries that are held back come up at every sync, and must not open a gap each time.
+        let mut trial = Report::quiet();
+        if !is_first && plan.writes.len() <= TRIAL_WRITES_MAX && plan.writes.iter().any(|it| it.held.is_none()) {
+            apply(Some(&Total::default()), &mut trial).await?;
+        }
+        let mut pending = Missing::default();
+        let entries = plan.writes.iter().map(|write| &list.entries[write.entry]);
+        for entry in entries.filter(|it| !is_first && !trial.ended.contains(&it.reference)) {
+            pending.add(entry.slot.read(&list.file).ok());
+        }
+        record.put_step(step, &pending).await?;
     }
     if arguments.dry_run {
         app.show_run(apply(Some(&Total::default()), &mut report).await?).await;
@@ -192,10 +210,13 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
                 record.put_gap(&report.missing, replace, sync).await?;
             }
             report.is_recorded = is_complete;
-            if before.is_none() && !is_first && missing == 0 {
+            let (is_whole, is_delta) =
+                (is_whole && list.partial.is_none(), list.is_delta && report.incomplete.is_none());
+            record.put_step(pb::SyncStep { has_ended: true, is_whole, is_delta, ..step }, &Missing::default()).await?;
+            if before.is_none() && !is_first && missing == 0 && !record.records_steps {
                 say(format_args!(
-                    "warning: {} has never had a complete sync, so it has no record and --max-age has no effect: \
-                     searches will NOT report that it is incomplete or out of date. Sync the whole list.",
+                    "warning: searches will NOT report that {} is out of date, because it has had no complete sync: \
+                     sync the whole list, or finalise the upgrade",
                     destination.source
                 ));
             } else if arguments.max_age.is_some() {
@@ -207,7 +228,11 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
     if !arguments.dry_run {
         undo::advise(app, &run_id).await;
     }
-    Ok(if report.incomplete.is_some() || report.rejected > 0 { Exit::Partial } else { Exit::Ok })
+    Ok(if report.incomplete.is_some() || report.rejected > 0 || !report.held_back.is_empty() {
+        Exit::Partial
+    } else {
+        Exit::Ok
+    })
 }
 
 async fn destination(

@@ -24,6 +24,12 @@ pub struct Held {
     details: Details,
 }
 
+impl Held {
+    pub fn is_synchronised(&self) -> bool {
+        self.digest.is_some()
+    }
+}
+
 /// An entry to write, with the stored alert that it replaces.
 #[derive(Debug, Clone, Copy)]
 pub struct Write {
@@ -41,6 +47,8 @@ pub struct Plan {
     /// Still listed, and in the second half of their retention period.
     pub due: Vec<usize>,
     pub gone: Vec<usize>,
+    /// Not listed either, but no sync has written them.
+    pub of_others: Vec<usize>,
     pub unchanged: usize,
     pub loss: Loss,
     /// The date of the newest published list that wrote an alert.
@@ -121,7 +129,7 @@ impl Plan {
             let mut is_renamed = || merged_into.is_some_and(|entry| *held_of.entry(*entry).or_insert(index) == index);
             let is_listed = list.by_key.contains_key(&held.key) || list.unreadable.contains(reference) || is_renamed();
             if !is_listed && (!list.is_delta || merged_into.is_some() || list.deleted.contains(reference)) {
-                self.gone.push(index);
+                if held.is_synchronised() { &mut self.gone } else { &mut self.of_others }.push(index);
             } else if held.is_due {
                 self.due.push(index);
             }

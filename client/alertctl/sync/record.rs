@@ -60,6 +60,8 @@ pub struct Record<'a> {
     pub before: Option<pb::SourceRecord>,
     /// The revision at which it was read.
     revision: u64,
+    /// False before feature version 6.
+    pub records_steps: bool,
 }
 
 impl<'a> Record<'a> {
@@ -75,7 +77,13 @@ impl<'a> Record<'a> {
         let is_ours = |it: &pb::SourceRecord| it.source.eq_ignore_ascii_case(source) && it.authority == *authority;
         let before = response.sources.into_iter().find(is_ours);
         let revision = response.answer.map_or(0, |it| it.revision);
-        Ok(response.is_enabled.then(|| Self { app, source: source.clone(), before, revision }))
+        Ok(response.is_enabled.then(|| Self {
+            app,
+            source: source.clone(),
+            before,
+            revision,
+            records_steps: response.records_steps,
+        }))
     }
 
     pub async fn put(
@@ -94,8 +102,15 @@ impl<'a> Record<'a> {
     pub async fn put_gap(&self, missing: &Missing, replace: bool, sync: Option<pb::SourceSync>) -> Result<(), Failure> {
         let replaces = replace.then_some(self.revision);
         let (source, entries) = (self.source.clone(), missing.entries.clone());
-        let request =
-            pb::PutSourceGapRequest { context: None, source, missing: missing.count, entries, replaces, sync };
+        let request = pb::PutSourceGapRequest {
+            context: None,
+            source,
+            missing: missing.count,
+            entries,
+            replaces,
+            sync,
+            step: None,
+        };
         match self.app.client.put_source_gap(request).await {
             Err(error) if error.grpc == Code::Unimplemented => {}
             response => return Ok(response.map(drop)?),
@@ -108,6 +123,21 @@ impl<'a> Record<'a> {
         }
         let rejected = if replace { missing.count } else { missing.count.max(self.rejected_before()) };
         self.put(Some(pb::SourceSync { rejected, ..sync.unwrap_or_default() }), None).await
+    }
+
+    /// Records the start of a sync with the entries that it must write, or its end.
+    pub async fn put_step(&self, step: pb::SyncStep, pending: &Missing) -> Result<(), Failure> {
+        if self.records_steps {
+            let (source, missing, entries) = (self.source.clone(), pending.count, pending.entries.clone());
+            let request = pb::PutSourceGapRequest { source, missing, entries, step: Some(step), ..Default::default() };
+            self.app.client.put_source_gap(request).await?;
+        }
+        Ok(())
+    }
+
+    /// True if the source has had neither a complete sync nor a gap.
+    pub fn is_new(&self) -> bool {
+        self.before.as_ref().is_none_or(|it| it.synced_at.is_none()) && self.rejected_before() == 0
     }
 
     fn rejected_before(&self) -> u64 {

@@ -51,6 +51,10 @@ pub struct Report {
     pub kept: Vec<String>,
     /// References of the written alerts that have inherited a restriction.
     pub held_back: Vec<String>,
+    /// References of the entries that are absent on purpose: the bureau has ended them, or their own end has passed.
+    pub ended: Vec<String>,
+    /// How many of the kept alerts no sync has written.
+    pub of_others: usize,
     /// How many of the changed or cancelled alerts have open hits.
     pub with_open_hits: usize,
     /// Why the source may still differ from the list.
@@ -103,8 +107,9 @@ impl Report {
             say(format_args!("warning: {} more of the kind {kind}", count - SHOWN_PER_KIND_MAX));
         }
         let changes = Change::ALL.map(|change| (change.name(), &self.changes[change as usize]));
-        let held_back = (if output.is_json() { "heldBack" } else { "held back" }, &self.held_back);
-        let held_back = Some(held_back).filter(|_| !self.held_back.is_empty());
+        let references = [&self.held_back[..], &self.ended].concat();
+        let held_back = (if output.is_json() { "heldBack" } else { "held back" }, &references);
+        let held_back = Some(held_back).filter(|_| !references.is_empty());
         let changes = || changes.into_iter().chain([("kept", &self.kept)]).chain(held_back);
         let counts = changes().map(|(name, references)| (name, references.len()));
         let counts: Vec<_> = counts.chain([("unchanged", self.unchanged), ("rejected", self.rejected)]).collect();
@@ -131,6 +136,12 @@ impl Report {
             format!("{}\n{facts}", lines.collect::<String>()).trim_start().to_owned()
         })?;
         warn_of_held_back(self.held_back.len());
+        if self.of_others > 0 {
+            say(format_args!(
+                "warning: kept {} alerts that are not in the list, because no sync wrote them; --dry-run names them",
+                self.of_others
+            ));
+        }
         if self.with_open_hits > 0 {
             say(format_args!("warning: {}", open_hits::summary(self.with_open_hits)));
         }

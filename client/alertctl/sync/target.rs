@@ -2,7 +2,9 @@
 
 use std::iter;
 
-use alert_base::fault::{DOUBLE_ENCODED, HELD_BACK, LOST_CHARACTERS, OPEN_HITS, SPREADSHEET_NUMBER, UNUSUAL};
+use alert_base::fault::{
+    DOUBLE_ENCODED, HELD_BACK, LIMITS_KEPT, LOST_CHARACTERS, OPEN_HITS, SPREADSHEET_NUMBER, UNUSUAL,
+};
 use alert_client::{AlertClient, Error, codes, pb};
 use futures::{
     StreamExt, TryStreamExt,
@@ -26,7 +28,7 @@ pub struct Stored {
     pub is_held_back: bool,
     /// The reporters of its hits get a notice.
     pub has_open_hits: bool,
-    /// The node's warnings of text that a search may not find.
+    /// The node's warnings of text that a search may not find, and of limits that the list lacks.
     pub damage: Vec<pb::Fault>,
 }
 
@@ -34,7 +36,7 @@ impl Stored {
     pub fn new(id: String, warnings: &[pb::Fault]) -> Self {
         let has = |code| warnings.iter().any(|it| it.code == code);
         let is_damage = |it: &&pb::Fault| {
-            [DOUBLE_ENCODED, LOST_CHARACTERS, SPREADSHEET_NUMBER].contains(&&*it.code)
+            [DOUBLE_ENCODED, LOST_CHARACTERS, SPREADSHEET_NUMBER, LIMITS_KEPT].contains(&&*it.code)
                 || it.code == UNUSUAL && it.field_path.ends_with("number")
         };
         let damage = warnings.iter().filter(is_damage).cloned().collect();

@@ -107,7 +107,8 @@ impl Duplex for Batch {
         Some(BatchAnswer { answer, context: None })
     }
 
-    fn message(&self, is_first: bool, queries: Vec<pb::KeyedQuery>) -> pb::SearchBatchRequest {
+    fn message(&self, is_first: bool, queries: Vec<(u64, pb::KeyedQuery)>) -> pb::SearchBatchRequest {
+        let queries = queries.into_iter().map(|(_, query)| query).collect();
         let (context, read) = if is_first { (self.context.clone(), self.read.clone()) } else { (None, None) };
         pb::SearchBatchRequest { context, read, queries, max_candidates: self.max_candidates }
     }

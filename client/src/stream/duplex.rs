@@ -62,8 +62,8 @@ pub(crate) trait Duplex: Send + Sync + 'static {
     fn bytes(item: &Self::Item) -> usize;
     /// The answer to an item that is too large, which is never sent: a message that is too large ends the stream.
     fn refusal(item: &Self::Item) -> Option<Self::Outcome>;
-    /// The first message of a connection carries the context.
-    fn message(&self, is_first: bool, items: Vec<Self::Item>) -> Self::Request;
+    /// The first message of a connection carries the context. Each item comes with its position in the source.
+    fn message(&self, is_first: bool, items: Vec<(u64, Self::Item)>) -> Self::Request;
     fn answers(response: Self::Response) -> Answered<Self::Key, Self::Outcome>;
     /// True when the answers of any node will do, however old.
     fn takes_old(&self) -> bool;
@@ -439,7 +439,7 @@ impl<D: Duplex> Driver<D> {
     }
 
     /// Takes as many items off `to_send` as one message holds, at least one.
-    fn next_message(&self, to_send: &mut VecDeque<u64>, bytes_max: usize) -> Vec<D::Item> {
+    fn next_message(&self, to_send: &mut VecDeque<u64>, bytes_max: usize) -> Vec<(u64, D::Item)> {
         let mut items = Vec::new();
         let mut bytes = 0;
         while items.len() < self.in_turn.unwrap_or(D::MESSAGE_ITEMS)
@@ -451,7 +451,7 @@ impl<D: Duplex> Driver<D> {
                     // The first of the next message.
                     break;
                 }
-                items.push(D::Item::clone(item));
+                items.push((*place, D::Item::clone(item)));
             }
             to_send.pop_front();
         }

@@ -27,7 +27,7 @@ impl AlertClient {
     ///
     /// `lines` is read only as fast as the cluster responds. If a connection is lost, the unanswered lines are resent.
     /// Lines are keyed by (owner, source system, reference), so nothing is added twice. A line that was applied before
-    /// its response was lost is reported as `UNCHANGED`.
+    /// its response was lost is reported as `UNCHANGED`, and overwrites no newer line.
     ///
     /// If several lines concern one alert, the last one wins. If they have no source version, each waits for the
     /// outcome of the previous one.
@@ -50,12 +50,15 @@ impl AlertClient {
     pub fn import(&self, lines: impl Stream<Item = pb::ImportLine> + Send + 'static) -> ImportStream {
         let mut context = None;
         fill_context(&mut context, self.defaults(), self.routing().random());
-        duplex::start(Course::new(self.clone(), Demand::Nothing), Import { context }, lines)
+        let sender = (u128::from_le_bytes(self.routing().random().bytes()) as u64).max(1);
+        duplex::start(Course::new(self.clone(), Demand::Nothing), Import { context, sender }, lines)
     }
 }
 
 struct Import {
     context: Option<pb::CallContext>,
+    /// With the lines' positions, it lets the store recognise a line that was resent or delayed.
+    sender: u64,
 }
 
 impl Duplex for Import {
@@ -100,8 +103,14 @@ impl Duplex for Import {
         })
     }
 
-    fn message(&self, is_first: bool, lines: Vec<pb::ImportLine>) -> pb::ImportRequest {
-        pb::ImportRequest { context: is_first.then(|| self.context.clone()).flatten(), lines }
+    fn message(&self, is_first: bool, lines: Vec<(u64, pb::ImportLine)>) -> pb::ImportRequest {
+        let (positions, lines) = lines.into_iter().unzip();
+        pb::ImportRequest {
+            context: is_first.then(|| self.context.clone()).flatten(),
+            lines,
+            sender: self.sender,
+            positions,
+        }
     }
 
     fn answers(response: pb::ImportResponse) -> Answered<u64, pb::ImportOutcome> {

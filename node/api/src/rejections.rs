@@ -3,7 +3,10 @@
 //! A rejection is stored in the deduplication table, which counts in the state hash. Its text must therefore be the same
 //! in every release. Callers get a clearer text from this table.
 
-use alert_core::{alert::fault::APPROVAL_REQUIRED, state::approval};
+use alert_core::{
+    alert::fault::{APPROVAL_REQUIRED, HELD_BACK},
+    state::{approval, register},
+};
 
 /// The stored text and the text for callers.
 const WORDING: &[(&str, &str)] = &[
@@ -41,7 +44,13 @@ pub(super) fn wording(stored: String) -> String {
 
 /// The code of its fault.
 pub(super) fn code(stored: &str) -> &'static str {
-    if approval::is_refusal(stored) { APPROVAL_REQUIRED } else { "INVALID" }
+    if approval::is_refusal(stored) {
+        APPROVAL_REQUIRED
+    } else if register::is_refusal(stored) {
+        HELD_BACK
+    } else {
+        "INVALID"
+    }
 }
 
 #[cfg(test)]

@@ -38,10 +38,17 @@ pub const DOUBLE_ENCODED: &str = "DOUBLE_ENCODED";
 pub const LOST_CHARACTERS: &str = "LOST_CHARACTERS";
 /// A number that a spreadsheet has reformatted, such as 5.33191E+08; always a warning.
 pub const SPREADSHEET_NUMBER: &str = "SPREADSHEET_NUMBER";
-/// The alert is stored with the restriction of another alert that has its reference or subject; always a warning.
+/// As a warning: the alert is stored with a restriction that was set on another alert or subject. As an error: the
+/// bureau has cancelled, erased or transferred the alert of this entry, so it is not stored.
 pub const HELD_BACK: &str = "HELD_BACK";
-/// Other alerts on the subject lack the new restriction, or the node could not look for them; always a warning.
+/// The alert is stored with limits of its audience that the bureau has set, and its list lacks; always a warning.
+pub const LIMITS_KEPT: &str = "LIMITS_KEPT";
+/// A new restriction also applies to other stored alerts; always a warning.
+pub const ALSO_RESTRICTED: &str = "ALSO_RESTRICTED";
+/// It should, but cannot before feature version 6; always a warning.
 pub const STILL_SHOWN: &str = "STILL_SHOWN";
+/// A lifted restriction stays for the subject that the alert had before; always a warning.
+pub const STILL_RESTRICTED: &str = "STILL_RESTRICTED";
 /// The write has ended or changed an alert with open hits, whose reporters get a notice; always a warning.
 pub const OPEN_HITS: &str = "OPEN_HITS";
 /// The two-officer rule covers the write, so it must be drafted, submitted and approved.

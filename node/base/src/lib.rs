@@ -31,3 +31,6 @@ pub mod text;
 pub mod time;
 
 use alert_proto::v1 as pb;
+
+/// Starts the keyword in which a sync stores the digest of an alert's entry.
+pub const SYNC_KEYWORD_PREFIX: &str = "sync:";

@@ -15,7 +15,7 @@ use alert_core::{
         COMMAND_LEVEL, Caches, MemoryView, View, ViewError,
         command::{Batch, Command, Proposal, RequestKey},
         founding,
-        prepared::Prepared,
+        prepared::Shortcut,
         read_label, {self},
     },
 };
@@ -66,12 +66,13 @@ impl MemoryStore {
         self.next += 1;
         let id = AlertId::from_time_and_random(NOW_MS + number, [7; 10]);
         let alert = pb::Alert { id: String::new(), lifecycle: None, ..alert.clone() };
-        let prepared = Prepared::of(&alert, &self.rules, Normaliser::default());
+        let prepared = Shortcut::of(&self.view, &alert, (&self.rules, Normaliser::default()), true)
+            .expect("a state in memory can be read");
         Proposal {
             caller: Some(caller(Role::Bureau)),
             request: Some(RequestKey { session: [1; 16], sequence: number, content_hash: [2; 16] }),
             rules_revision: 0,
-            command: Prepared::around(prepared, Command::Create { id, alert: alert.encode_to_vec(), as_draft: false }),
+            command: Shortcut::around(prepared, Command::Create { id, alert: alert.encode_to_vec(), as_draft: false }),
         }
     }
 

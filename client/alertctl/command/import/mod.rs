@@ -51,6 +51,7 @@ const STATE_CODES: &[&str] = &[
     codes::ALREADY_EXISTS,
     codes::NOT_FOUND,
     codes::LIMIT_REACHED,
+    alert_base::fault::HELD_BACK,
     "INVALID",
 ];
 
@@ -142,7 +143,7 @@ pub async fn run(app: &App, arguments: Import) -> Result<Exit, Failure> {
     }
     match failure {
         Some(failure) => Err(failure),
-        None if tally.has_rejected() => Ok(Exit::Partial),
+        None if tally.has_rejected() || tally.has_held_back() => Ok(Exit::Partial),
         None => Ok(Exit::Ok),
     }
 }

@@ -79,6 +79,11 @@ impl Tally {
         self.rejected > 0
     }
 
+    /// True if a stored record has inherited a restriction.
+    pub fn has_held_back(&self) -> bool {
+        self.held_back > 0
+    }
+
     /// Prints a warning about the whole file.
     pub fn note(&mut self, note: &str) {
         self.warnings += 1;
@@ -141,7 +146,7 @@ impl Tally {
 
     fn show(&mut self, place: &Place, fault: &pb::Fault) {
         self.warnings += u64::from(fault.warning);
-        self.held_back += usize::from(fault.code == fault::HELD_BACK);
+        self.held_back += usize::from(fault.warning && fault.code == fault::HELD_BACK);
         let field = fault.field_path.replace(|character: char| character.is_ascii_digit(), "");
         let kind = (fault.warning, fault.code.clone(), field);
         if !self.is_check {

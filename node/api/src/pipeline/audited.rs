@@ -140,6 +140,7 @@ fn alert_of(command: &Command) -> Option<AlertId> {
         | Command::Reject { id, .. }
         | Command::Extend { id, .. }
         | Command::Restrict { id, .. }
+        | Command::RestrictAll { id, .. }
         | Command::LiftRestriction { id, .. }
         | Command::Cancel { id, .. }
         | Command::Erase { id, .. }

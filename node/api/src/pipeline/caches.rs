@@ -12,7 +12,10 @@ use alert_core::{
 };
 use parking_lot::{Mutex, RwLock};
 
-use super::{sights::Sights, viewers::Viewers};
+use super::{
+    sights::{Sights, When},
+    viewers::Viewers,
+};
 use crate::errors::{ApiError, ApiResult};
 
 /// Rules by the revision at which they last changed; labels by number.
@@ -102,6 +105,10 @@ impl LabelSource for Labels<'_> {
     }
 
     fn sight(&self, viewer: &Viewer, id: LabelId) -> Result<Sight, ViewError> {
-        self.sights.get(viewer, id, || Ok(viewer.sight(&*self.get(id)?)))
+        self.sights.get(viewer, (id, When::Now), || Ok(viewer.sight(&*self.get(id)?)))
+    }
+
+    fn sight_once_started(&self, viewer: &Viewer, id: LabelId) -> Result<Sight, ViewError> {
+        self.sights.get(viewer, (id, When::OnceStarted), || Ok(viewer.sight_once_started(&*self.get(id)?)))
     }
 }

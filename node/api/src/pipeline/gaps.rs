@@ -68,16 +68,15 @@ impl Reading {
         caller.role == Role::Bureau && caller.authority == record.authority
     }
 
-    /// The rejected entries of a list that the caller could see if they were stored.
+    /// The rejected and the unwritten entries of a list that the caller could see if they were stored.
     fn rejected_entries(&self, record: &SourceRecord) -> BTreeSet<Outline> {
-        if record.sync.rejected == 0 {
-            return BTreeSet::new();
-        }
         // Other roles read totals over all alerts.
         let sees_all = self.keeps(record)
             || !matches!(self.viewer.caller().role, Role::Bureau | Role::Search | Role::SearchOpen | Role::Partner);
         // Entries without a description may be anything.
-        let entries = record.missing.iter().map(Option::as_ref).chain(record.missing.is_empty().then_some(None));
+        let rejected = record.missing.iter().map(Option::as_ref).chain(record.missing.is_empty().then_some(None));
+        let entries =
+            rejected.filter(|_| record.sync.rejected > 0).chain(record.progress.pending().map(Option::as_ref));
         let visible = entries.filter(|entry| sees_all || self.viewer.lacks(&record.system, *entry, &self.rules));
         visible.map(Outline::of_entry).collect()
     }
@@ -157,7 +156,9 @@ impl Api {
                 outlines.append(&mut self.of_visible_labels(reading, |label| {
                     record.covers(label, &reading.rules).then(|| Outline::like(label))
                 })?);
-                let reason = format!("its last complete sync was at {}", iso_text(record.synced_at_ms));
+                let reason = as_of_ms.map_or("it has had no complete sync within its maximum age".into(), |at_ms| {
+                    format!("its last complete sync was at {}", iso_text(at_ms))
+                });
                 let gap = StateGap::new(Gap::LIST_STALE, source, &reason, Stale, as_of_ms);
                 gaps.push(gap.within(Extent { outlines, ..Extent::of_source(source) }));
             } else if !outlines.is_empty() {
@@ -169,7 +170,9 @@ impl Api {
                         |label: &Label| (!label.source.eq_ignore_ascii_case(source)).then(|| label.source.clone());
                     ("a list", Sources::AnyBut(self.of_visible_labels(reading, other)?))
                 };
-                let reason = if reading.keeps(record) && record.missing.is_empty() {
+                let reason = if record.sync.rejected == 0 {
+                    "its sync is running, or was interrupted"
+                } else if reading.keeps(record) && record.missing.is_empty() {
                     "some of its entries could not be stored; sync the whole list with release 0.4.0 or later"
                 } else {
                     "some of its entries could not be stored"

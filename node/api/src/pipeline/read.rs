@@ -3,7 +3,7 @@
 use std::{pin::pin, sync::Arc, task::Poll, time::Duration};
 
 use alert_core::{
-    alert::{Agreement, Gate, Role, RuleSet, Viewer, canonicalise, rules::lists, time::iso_text},
+    alert::{Agreement, Gate, Moment, Role, RuleSet, Viewer, canonicalise, rules::lists, time::iso_text},
     mutants::Mutant,
     pb,
     search::Normaliser,
@@ -67,6 +67,12 @@ impl Reading {
     /// The time at which the age of a source is judged. An older state says nothing of later syncs.
     pub(super) fn sources_at_ms(&self) -> u64 {
         if self.older.is_some() { self.as_of_ms } else { self.now_ms }
+    }
+
+    /// The time by which alerts are in force.
+    pub(crate) fn moment(&self) -> Moment {
+        let moment = Moment::of(&self.handle.meta);
+        if self.handle.without_quorum { moment.with_own_clock(self.now_ms) } else { moment }
     }
 
     /// A copy of `message` with its codes and countries in their canonical spelling. The request itself stays as it

@@ -108,10 +108,20 @@ impl Api {
     pub(crate) fn find(&self, reading: &Reading, id: AlertId) -> ApiResult<Option<Seen>> {
         let Some(bytes) = reading.handle.view.get(Family::Alerts, id.as_bytes())? else { return Ok(None) };
         let header = StoredAlert::decode_header(&bytes)?;
-        match self.sight(reading, &header)? {
-            Sight::Hidden => Ok(None),
-            sight => Ok(Some(Seen { id, sight, stored: StoredAlert::decode(&bytes)? })),
+        let label = self.labels(reading).get(header.label)?;
+        let sight = match reading.viewer.sight(&label) {
+            Sight::Hidden => reading.viewer.sight_once_started(&label),
+            Sight::Owner => return Ok(Some(Seen { id, sight: Sight::Owner, stored: StoredAlert::decode(&bytes)? })),
+            sight => sight,
+        };
+        if sight == Sight::Hidden {
+            return Ok(None);
         }
+        // It agrees with a search about a start or an expiry that no command has applied yet.
+        let mut stored = StoredAlert::decode(&bytes)?;
+        let is_in_force = reading.moment().is_in_force(&stored)?;
+        stored.header.state = pb::AlertState::Active.into();
+        Ok(is_in_force.then_some(Seen { id, sight, stored }))
     }
 
     /// The same, or the error that says neither which.

@@ -135,7 +135,12 @@ impl Api {
         {
             return Ok(());
         }
-        let sight = named.map(|named| self.sight(reading, &named.header)).transpose()?;
+        let sight = match named {
+            Some(named) if reading.moment().has_started(&named)? => {
+                Some(reading.viewer.sight_once_started(&*self.labels(reading).get(named.header.label)?))
+            }
+            named => named.map(|named| self.sight(reading, &named.header)).transpose()?,
+        };
         match sight {
             None | Some(Sight::Hidden) if self.find(reading, alert)?.is_none() => Err(ApiError::not_found("alert")),
             Some(Sight::Hidden) => Err(ApiError::field("hit.version_seen", "INVALID", "the alert has no such version")),

@@ -205,7 +205,8 @@ impl Api {
         if asked.is_empty() || asked.iter().any(|source| source.eq_ignore_ascii_case(reading.rules.own_source())) {
             let (labels, profile) = (self.labels(reading), reading.rules.search_profile());
             let found = gone.watch(&*reading.handle.view, |view| {
-                let mut batch = Batch::new(view, query.normaliser, &reading.viewer, &labels, profile)?;
+                let mut batch = Batch::new(view, query.normaliser, &reading.viewer, &labels, profile)?
+                    .in_force(&reading.rules, reading.moment());
                 let found = batch.search(query, SearchLimits { max_candidates, except: None });
                 second_look = batch.needs_second_look();
                 found

@@ -309,7 +309,8 @@ impl Api {
         waiting.sort_by_cached_key(|(_, query)| query.place_in_index());
         let labels = self.labels(reading);
         let profile = reading.rules.search_profile();
-        let mut batch = Batch::new(&*reading.handle.view, reading.normaliser, &reading.viewer, &labels, profile)?;
+        let mut batch = Batch::new(&*reading.handle.view, reading.normaliser, &reading.viewer, &labels, profile)?
+            .in_force(&reading.rules, reading.moment());
         let (mut disclosed, mut left, mut bytes) = (Vec::new(), Vec::new(), 0);
         for (keyed, mut query) in waiting {
             gone.check()?;

@@ -6,10 +6,14 @@ use alert_core::{
     alert::{MissingEntry, Role, SourceRecord, SourceSync, rules::lists, time::from_ms},
     limits::{CODE_BYTES_MAX, LIST_ITEMS_MAX},
     pb::{self, source_gap_service_server::SourceGapService, source_service_server::SourceService},
-    state::{SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL, command::Command, read_command_level},
+    state::{
+        REGISTER_LEVEL, SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL,
+        command::{Command, SyncStep},
+        read_command_level,
+    },
 };
 
-use super::service;
+use super::{exchange::require_level, service};
 use crate::{
     errors::{ApiError, ApiResult, ErrorCode, duration},
     pipeline::{
@@ -62,7 +66,10 @@ fn gap_command(request: &pb::PutSourceGapRequest, here: &Reading) -> ApiResult<C
     if sync.is_some_and(|sync| sync.rejected != missing) {
         return Err(ApiError::field("sync.rejected", "INVALID", "must equal missing"));
     }
-    if missing == 0 && sync.is_none() {
+    if request.step.is_some() && (sync.is_some() || replaces.is_some()) {
+        return Err(ApiError::field("step", "INCONSISTENT", "cannot be combined with sync or replaces"));
+    }
+    if missing == 0 && sync.is_none() && request.step.is_none() {
         return Err(ApiError::field("missing", "OUT_OF_RANGE", "must be at least 1"));
     }
     if request.source.eq_ignore_ascii_case(alert_proto::Gap::INITIAL_LOAD) {
@@ -79,6 +86,11 @@ fn gap_command(request: &pb::PutSourceGapRequest, here: &Reading) -> ApiResult<C
         .filter(|_| missing > 0)
         .collect();
     let system = system(&request.source, here)?;
+    if let Some(pb::SyncStep { list_hash, has_ended, is_whole, is_delta }) = request.step {
+        require_level(here, REGISTER_LEVEL)?;
+        let step = if has_ended { SyncStep::End { is_whole, is_delta } } else { SyncStep::Begin { pending: entries } };
+        return Ok(Command::NoteSync { system, list_hash, step });
+    }
     if read_command_level(&*here.handle.view)? >= SOURCE_GAPS_LEVEL {
         return Ok(Command::PutSourceGap { system, missing, entries, replaces, sync });
     }
@@ -152,9 +164,10 @@ impl Operate for pb::ListSourcesRequest {
                 sources.push(to_proto(record, reading.now_ms, with_counts));
             }
         }
-        let is_enabled = read_command_level(&*reading.handle.view)? >= SOURCE_RECORDS_LEVEL;
+        let level = read_command_level(&*reading.handle.view)?;
+        let (is_enabled, records_steps) = (level >= SOURCE_RECORDS_LEVEL, level >= REGISTER_LEVEL);
         let answer = Some(api.disclose(call, &reading, Vec::new()).await?);
-        Ok(pb::ListSourcesResponse { answer, sources, is_enabled })
+        Ok(pb::ListSourcesResponse { answer, sources, is_enabled, records_steps })
     }
 }
 
@@ -167,6 +180,7 @@ fn to_proto(record: &SourceRecord, now_ms: u64, with_counts: bool) -> pb::Source
         last_sync: Some(pb::SourceSync { list_date: list_date_ms.map(from_ms), entries, rejected }),
         synced_at: record.complete_at_ms().map(from_ms),
         max_age: (record.max_age_ms > 0).then(|| duration(Duration::from_millis(record.max_age_ms))),
-        is_stale: record.is_stale(now_ms) || record.complete_at_ms().is_none(),
+        is_stale: record.is_stale(now_ms) || record.complete_at_ms().or(record.progress.loaded_at_ms).is_none(),
+        is_unfinished: record.progress.pending().next().is_some(),
     }
 }

@@ -91,7 +91,7 @@ async fn a_leader_that_cannot_be_reached_is_named() {
 async fn an_import_goes_through_a_follower() {
     let (leader, follower) = two_nodes();
     let lines = vec![pb::ImportLine { line: 1, alert: Some(person(1, "arrest")) }];
-    let message = pb::ImportRequest { context: super::context(), lines };
+    let message = pb::ImportRequest { context: super::context(), lines, ..Default::default() };
     let mut alerts = follower.alerts(nca()).await;
     let mut answers = alerts.import(tokio_stream::iter([message])).await.unwrap().into_inner();
     let answer = answers.message().await.unwrap().unwrap();

@@ -18,8 +18,10 @@ pub(super) fn line(line: u64, alert: pb::Alert) -> pb::ImportLine {
 
 pub(super) async fn import(world: &World, messages: Vec<Vec<pb::ImportLine>>) -> BTreeMap<u64, pb::ImportOutcome> {
     let mut context = context();
-    let messages: Vec<_> =
-        messages.into_iter().map(|lines| pb::ImportRequest { context: context.take(), lines }).collect();
+    let messages: Vec<_> = messages
+        .into_iter()
+        .map(|lines| pb::ImportRequest { context: context.take(), lines, ..Default::default() })
+        .collect();
     let mut alerts = world.alerts(nca()).await;
     let mut answers = alerts.import(tokio_stream::iter(messages)).await.unwrap().into_inner();
     let mut outcomes = BTreeMap::new();

@@ -40,7 +40,7 @@ async fn only_its_bureau_learns_of_a_restriction_that_outlasts_an_alert() {
 }
 
 #[tokio::test]
-async fn a_restriction_names_the_alerts_on_its_subject_that_it_misses() {
+async fn a_restriction_names_the_other_alerts_that_it_reaches() {
     let (leader, mut ids) = (current(), Vec::new());
     for (reference, category) in [("G/1", "arrest"), ("G/2", "arrest"), ("G/3", "locate")] {
         let mut alert = person(1, category);
@@ -56,14 +56,13 @@ async fn a_restriction_names_the_alerts_on_its_subject_that_it_misses() {
         call(&follower, caller, request).await.map(|it| it.warnings)
     };
     assert_eq!(block(caller(Role::Bureau, "met"), &ids[0]).await.unwrap_err(), "NOT_FOUND");
-    assert_eq!(block(nca(), &ids[0]).await.unwrap_err(), "WRONG_STATE");
-    for id in [&ids[1], &ids[0]] {
-        let warnings = block(nca(), id).await.unwrap();
-        assert!(
-            warnings[0].code == "STILL_SHOWN" && warnings[0].message.ends_with(&format!(": {}", ids[2])),
-            "{warnings:?}"
-        );
-    }
+    let warnings = block(nca(), &ids[0]).await.unwrap();
+    assert!(
+        warnings[0].code == "ALSO_RESTRICTED" && warnings[0].message.ends_with(&format!(": {}", ids[1])),
+        "{warnings:?}"
+    );
+    let restricted = call(&leader, nca(), pb::ListRestrictionsRequest::default()).await.unwrap().alerts;
+    assert!(restricted.len() == 2 && restricted.iter().all(|it| it.alert_id != ids[2]), "{restricted:?}");
     assert_eq!(block(nca(), &ids[2]).await, Ok(Vec::new()));
 }
 
@@ -73,7 +72,8 @@ async fn a_revert_needs_the_owner_an_earlier_version_and_the_feature_version() {
     let (alert_id, follower) = (leader.create(1, "arrest"), leader.follower());
     leader.cancel(&alert_id);
     let revert = async |world, caller, to_version, expected_version| {
-        let request = pb::RevertRequest { context: None, alert_id: alert_id.clone(), to_version, expected_version };
+        let request =
+            pb::RevertRequest { context: None, alert_id: alert_id.clone(), to_version, expected_version, revive: true };
         call(world, caller, request).await.map(|it| it.state())
     };
     let (old, other) = (World::new(), || caller(Role::Bureau, "met"));

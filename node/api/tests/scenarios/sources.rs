@@ -147,6 +147,7 @@ async fn a_gap_is_recorded_at_every_feature_version() {
         {
             let sync = entries.map(|entries| pb::SourceSync { list_date: None, entries, rejected: missing });
             let request = pb::PutSourceGapRequest {
+                step: None,
                 context: change(sequence),
                 source: "list".into(),
                 missing,

@@ -5,6 +5,7 @@
 //! * `canonical`: rewrites the codes and countries of a request in their canonical spelling
 //! * `lifecycle`, `retention`: state transitions and expiry
 //! * `label`, `visibility`, `redact`: which alerts and which fields a caller may see
+//! * `limits`: the fields that limit an audience; `moment`: starts and expiries that no command has applied yet
 //! * `received`: the sources that agreements govern; `gate`: whether they may be called
 //! * `victim`: consent of the victims of misused identities
 //! * `subject`: the name and dates of birth that a candidate shows
@@ -20,6 +21,8 @@ mod gate;
 mod id;
 mod label;
 pub mod lifecycle;
+pub mod limits;
+mod moment;
 mod received;
 mod record;
 mod redact;
@@ -39,11 +42,12 @@ pub use canonical::{canonicalise, canonicalise_owner};
 pub use gate::{Gate, Passage};
 pub use id::{AlertId, InvalidId};
 pub use label::{Label, LabelId, Partition, is_urgent, priority};
+pub use moment::Moment;
 pub use received::{ReceivedSource, ReceivedState, is_with_organisation, received_systems};
 pub use record::{Header, RecordError, Section, StoredAlert, retain_fields, sections, with_section};
 pub(crate) use redact::tell_apart;
 pub use redact::{Redacted, redact, shown_action};
 pub use rules::RuleSet;
-pub use source::{SourceRecord, SourceSync};
+pub use source::{OpenSync, SourceRecord, SourceSync, SyncProgress};
 pub use subject::subject_name;
 pub use visibility::{Agreement, EVERYWHERE, Sight, UNITED_KINGDOM, Viewer, may_stand_for, missing::MissingEntry};

@@ -37,15 +37,51 @@ pub struct SourceRecord {
     /// The revision that last added to the gap. Stored with `missing`.
     #[serde(skip)]
     pub gap_revision: u64,
+    /// Stored after `missing`. Feature version 6.
+    #[serde(skip)]
+    pub progress: SyncProgress,
+}
+
+/// What a source's syncs have announced.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SyncProgress {
+    /// The sync that has begun and not ended.
+    pub open: Option<OpenSync>,
+    /// The revision at which the last sync of the whole list began.
+    pub listed_from: u64,
+    /// The time from which a source without a complete sync ages: its first load, or its last delta.
+    pub loaded_at_ms: Option<u64>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OpenSync {
+    /// Tells its list from any other.
+    pub list_hash: u64,
+    pub revision: u64,
+    /// The entries that it had yet to write when it began.
+    pub pending: BTreeSet<Option<MissingEntry>>,
+}
+
+impl SyncProgress {
+    /// The revisions from the start of the last whole sync to that of the open one.
+    pub fn since_last_list(&self) -> std::ops::Range<u64> {
+        self.listed_from..self.open.as_ref().map_or(u64::MAX, |it| it.revision)
+    }
+
+    /// The entries that an open or interrupted sync may not have stored.
+    pub fn pending(&self) -> impl Iterator<Item = &Option<MissingEntry>> {
+        self.open.iter().flat_map(|it| &it.pending)
+    }
 }
 
 impl SourceRecord {
-    /// True if the last complete sync is older than the maximum age.
+    /// True if the last complete sync, or without one the load, is older than the maximum age.
     pub fn is_stale(&self, now_ms: u64) -> bool {
-        self.max_age_ms > 0 && self.complete_at_ms().is_some_and(|at_ms| now_ms.saturating_sub(at_ms) > self.max_age_ms)
+        let since_ms = self.complete_at_ms().or(self.progress.loaded_at_ms);
+        self.max_age_ms > 0 && since_ms.is_some_and(|at_ms| now_ms.saturating_sub(at_ms) > self.max_age_ms)
     }
 
-    /// The time of the last complete sync. A source without one has rejected entries.
+    /// The time of the last complete sync.
     pub fn complete_at_ms(&self) -> Option<u64> {
         Some(self.synced_at_ms).filter(|at_ms| *at_ms > 0)
     }

@@ -118,11 +118,6 @@ pub fn to_proto(found: &Found, scope: &CandidateScope<'_>) -> Result<pb::Candida
         }
     }
     explanation.notes.extend(alert.lifecycle.iter().flat_map(|lifecycle| scope.restrictions(lifecycle)));
-    // It is still shown, because another alert on the subject may be waiting behind it.
-    let expires_ms = alert.lifecycle.as_ref().and_then(|it| crate::alert::time::field_ms(&it.expires_at));
-    if expires_ms.is_some_and(|at_ms| at_ms <= scope.now_ms) {
-        explanation.notes.push(explain::EXPIRED.into());
-    }
     // A flag that the owner set for a partner's territory replaces the text too.
     if shown.ground != ActionGround::Own && scope.viewer.agreement().is_none() {
         explanation.notes.extend(alert.action.as_ref().and_then(owners_text));

@@ -10,6 +10,7 @@
 //! * `leg`: finds the postings for each sub-query
 //! * [`score`]: scores a record against a query
 //! * [`run()`]: runs a search
+//! * `priority`: chooses among the incompatible alerts that a search has found
 //! * [`candidate`]: the result that a caller sees
 //!
 //! Visibility is decided before any budget, score or cap applies. Covert posting lists are not read for callers without
@@ -26,6 +27,7 @@ mod leg;
 pub mod mrz;
 pub mod names;
 pub mod normalise;
+mod priority;
 pub mod query;
 #[doc(hidden)]
 pub mod recheck;

@@ -17,7 +17,7 @@ use super::{
     session::{Counters, LabelSource, Session, unreadable},
 };
 use crate::{
-    alert::{AlertId, StoredAlert, Viewer, sections},
+    alert::{AlertId, Moment, RuleSet, StoredAlert, Viewer, sections},
     limits::SEARCH_CANDIDATES_MAX,
     pb,
     state::{View, ViewError},
@@ -87,6 +87,8 @@ pub struct Batch<'a> {
     session: Session<'a>,
     normaliser: Normaliser,
     left_out_bits: Option<i32>,
+    /// `None` shows outranked alerts too.
+    rules: Option<&'a RuleSet>,
 }
 
 impl<'a> Batch<'a> {
@@ -98,7 +100,20 @@ impl<'a> Batch<'a> {
         labels: &'a dyn LabelSource,
         profile: &'a pb::SearchProfile,
     ) -> Result<Self, ViewError> {
-        Ok(Self { session: Session::new(view, normaliser, viewer, labels, profile)?, normaliser, left_out_bits: None })
+        Ok(Self {
+            session: Session::new(view, normaliser, viewer, labels, profile)?,
+            normaliser,
+            left_out_bits: None,
+            rules: None,
+        })
+    }
+
+    /// Finds exactly the alerts that are in force at this moment, whether or not a command has applied their start or
+    /// expiry. Among those found, priority chooses.
+    #[must_use]
+    pub fn in_force(mut self, rules: &'a RuleSet, moment: Moment) -> Self {
+        (self.rules, self.session.moment) = (Some(rules), Some(moment));
+        self
     }
 
     /// Runs every leg of `query`.
@@ -114,8 +129,11 @@ impl<'a> Batch<'a> {
             asked => asked.min(SEARCH_CANDIDATES_MAX),
         };
         self.session.begin(most);
-        let answer;
+        let mut answer;
         (answer, self.left_out_bits) = search(&mut self.session, query, limits, most as usize)?;
+        if let Some(rules) = self.rules {
+            answer.drop_outranked(rules, self.session.labels, self.normaliser)?;
+        }
         Ok(answer)
     }
 
@@ -245,6 +263,7 @@ fn persons(
                 // One more than can be shown marks the response as truncated.
                 Ruling::Show(_) if shown > most => continue,
                 Ruling::Show(grade) => grade,
+                Ruling::Count if !session.has_started(tail.id)? => continue,
                 Ruling::Count => {
                     let bits = doubted.entry(tail.id).or_insert(person.bits);
                     *bits = person.bits.max(*bits);

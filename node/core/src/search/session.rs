@@ -14,7 +14,7 @@ use super::{
     names::NameIndex,
 };
 use crate::{
-    alert::{AlertId, Label, LabelId, Partition, Sight, StoredAlert, Viewer},
+    alert::{AlertId, Label, LabelId, Moment, Partition, Sight, StoredAlert, Viewer},
     limits::BATCH_RECORDS_KEPT_MAX,
     pb,
     state::{Cursor, View, ViewError, family::Family},
@@ -31,6 +31,11 @@ pub trait LabelSource {
     /// How `viewer` sees the alerts with this label. A node caches it between searches.
     fn sight(&self, viewer: &Viewer, id: LabelId) -> Result<Sight, ViewError> {
         Ok(viewer.sight(&*self.label(id)?))
+    }
+
+    /// The same for [`Viewer::sight_once_started`].
+    fn sight_once_started(&self, viewer: &Viewer, id: LabelId) -> Result<Sight, ViewError> {
+        Ok(viewer.sight_once_started(&*self.label(id)?))
     }
 }
 
@@ -53,7 +58,7 @@ pub struct Counters {
 pub struct Session<'a> {
     view: &'a dyn View,
     viewer: &'a Viewer,
-    labels: &'a dyn LabelSource,
+    pub(super) labels: &'a dyn LabelSource,
     /// The viewer's, except for subject access.
     pub(super) partitions: &'static [Partition],
     /// Weights and budgets.
@@ -61,6 +66,10 @@ pub struct Session<'a> {
     numbers: Option<Box<dyn Cursor + 'a>>,
     /// By label: they are numbered one after the other. `None` = not decided yet.
     sights: Vec<Option<Sight>>,
+    /// Without it, only labels decide what is in force.
+    pub(super) moment: Option<Moment>,
+    /// The labels met so far whose alerts are visible from their start. Only the record says whether that has come.
+    scheduled: Vec<LabelId>,
     records: HashMap<AlertId, Option<Arc<StoredAlert>>>,
     /// The number of visible alerts, by frequency key.
     frequencies: HashMap<u64, u64>,
@@ -100,6 +109,8 @@ impl<'a> Session<'a> {
             partitions: viewer.partitions(),
             numbers: None,
             sights: Vec::new(),
+            moment: None,
+            scheduled: Vec::new(),
             records: HashMap::new(),
             frequencies: HashMap::new(),
             scores_max: u64::from(profile.budget_scores),
@@ -139,7 +150,14 @@ impl<'a> Session<'a> {
         if let Some(Some(sight)) = self.sights.get(place) {
             return Ok(*sight);
         }
-        let sight = self.labels.sight(self.viewer, label)?;
+        let mut sight = self.labels.sight(self.viewer, label)?;
+        if self.moment.is_some_and(Moment::has_scheduled)
+            && let started = self.labels.sight_once_started(self.viewer, label)?
+            && started != Sight::Hidden
+        {
+            self.scheduled.push(label);
+            sight = started;
+        }
         if place >= self.sights.len() {
             self.sights.resize(place + 1, None);
         }
@@ -192,9 +210,16 @@ impl<'a> Session<'a> {
         };
         let stored = StoredAlert::decode(&bytes).map_err(|error| unreadable(id, error))?;
         // The label in the posting was tested; the record's own is tested again, so that no stale posting shows anything.
-        let record = if self.sight(stored.header.label)? == Sight::Hidden { None } else { Some(Arc::new(stored)) };
+        let is_in_force =
+            self.moment.map_or(Ok(true), |it| it.is_in_force(&stored)).map_err(|it| unreadable(id, it))?;
+        let record = (is_in_force && self.sight(stored.header.label)? != Sight::Hidden).then(|| Arc::new(stored));
         self.records.insert(id, record.clone());
         Ok(record)
+    }
+
+    /// False if the alert of a visible posting has not started. It reads the record only if that is possible.
+    pub fn has_started(&mut self, id: AlertId) -> Result<bool, ViewError> {
+        Ok(self.scheduled.is_empty() || self.record(id)?.is_some())
     }
 
     /// The number of visible alerts with this frequency key.
@@ -208,7 +233,8 @@ impl<'a> Session<'a> {
         }
         let (index, mut sum) = (self.names()?, 0_i64);
         for (label, count) in self.heads().flat_map(|head| index.counts(head, key)) {
-            sum += if self.sight(label)? == Sight::Hidden { 0 } else { count.into() };
+            sum +=
+                if self.sight(label)? == Sight::Hidden || self.scheduled.contains(&label) { 0 } else { count.into() };
         }
         let sum = u64::try_from(sum).map_err(|_| ViewError("the name index has a negative name frequency".into()))?;
         self.frequencies.insert(key, sum);

@@ -94,9 +94,12 @@ fn has(
     if is_about_an_object(&other) != is_object {
         return Ok(false);
     }
+    Ok(of_subject(&other, normaliser).iter().any(|known| is_same_number(known, wanted)))
+}
+
+pub(super) fn is_same_number(known: &Identifier, wanted: &Identifier) -> bool {
     let makes_differ = |a: &str, b: &str| !a.is_empty() && !b.is_empty() && a != b;
-    Ok(of_subject(&other, normaliser).iter().any(|known| {
-        known.kind == wanted.kind
+    known.kind == wanted.kind
             && known.number == wanted.number
             // A registration certificate bears the number of its car, and is another thing.
             && known.object_class == wanted.object_class
@@ -104,5 +107,4 @@ fn has(
             && (known.kind != NumberKind::NationalNumber || known.type_code == wanted.type_code)
             && !known.country.is_apart_from(wanted.country)
             && !makes_differ(&known.make, &wanted.make)
-    }))
 }

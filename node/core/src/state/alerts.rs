@@ -12,7 +12,7 @@ use super::{
     commands::{attachments, hit_notices, hits, upsert::parent_of},
     family::{self, Due, Family, Hanging},
     feed::Change,
-    held, indexing,
+    held, indexing, register,
     writer::Writer,
 };
 use crate::{
@@ -177,7 +177,11 @@ pub(super) fn store(
         }
     }
     write_derived(writer, rules, draft.id, before, Some(&after))?;
-    super::restrictions::note_version(writer, rules, draft.id, before, &after)?;
+    if register::is_enabled(writer.view())? {
+        before.map(|before| register::note_version(writer, draft.id, before, &after)).transpose()?;
+    } else {
+        super::restrictions::note_version(writer, rules, draft.id, before, &after)?;
+    }
     let change = Change::Alert {
         id: draft.id,
         version: after.version(),
@@ -236,9 +240,15 @@ pub(super) fn forget_victims(writer: &mut Writer<'_>, rules: &RuleSet, id: Alert
     held::remove(writer, rules, id, without)
 }
 
-/// An alert as the index sees it; only active ones are there.
-fn index_input(id: AlertId, loaded: &Loaded, normaliser: Normaliser) -> Option<IndexInput<'_>> {
-    (loaded.state() == pb::AlertState::Active).then_some(IndexInput {
+/// From feature version 6 the index has scheduled alerts too, so that a search finds them from their start.
+fn is_indexed(view: &dyn View, loaded: &Loaded) -> Result<bool, ViewError> {
+    Ok(loaded.state() == pb::AlertState::Active
+        || loaded.state() == pb::AlertState::Scheduled && register::migration::is_newer(view, &loaded.stored.header)?)
+}
+
+/// An alert as the index sees it.
+fn index_input(id: AlertId, loaded: &Loaded, normaliser: Normaliser) -> IndexInput<'_> {
+    IndexInput {
         id,
         partition: loaded.label.partition,
         label: loaded.stored.header.label,
@@ -246,7 +256,7 @@ fn index_input(id: AlertId, loaded: &Loaded, normaliser: Normaliser) -> Option<I
         created_at_ms: loaded.stored.header.created_at_ms,
         normaliser,
         alert: &loaded.alert,
-    })
+    }
 }
 
 /// What puts a stored alert into an index that lacks it.
@@ -257,8 +267,10 @@ pub(super) fn index_entries(
     normaliser: Normaliser,
 ) -> Result<Vec<Write>, ViewError> {
     let mut writes = held::entries(view, id, loaded.stored.clone(), &[normaliser])?;
-    if let Some(input) = &index_input(id, loaded, normaliser) {
-        index::derive(input, &mut |family, key, value| writes.push((family, key, Some(value))));
+    if is_indexed(view, loaded)? {
+        index::derive(&index_input(id, loaded, normaliser), &mut |family, key, value| {
+            writes.push((family, key, Some(value)))
+        });
     }
     Ok(writes)
 }
@@ -267,10 +279,10 @@ type Derived = BTreeMap<(Family, Vec<u8>), Vec<u8>>;
 
 /// Everything that follows from a record alone, whatever rules are in force by now: index entries, due times, what it
 /// hangs on.
-fn derived(id: AlertId, loaded: &Loaded, normalisers: &[Normaliser]) -> Derived {
+fn derived(view: &dyn View, id: AlertId, loaded: &Loaded, normalisers: &[Normaliser]) -> Result<Derived, ViewError> {
     let mut entries = Derived::new();
-    for input in normalisers.iter().filter_map(|normaliser| index_input(id, loaded, *normaliser)) {
-        index::derive(&input, &mut |family, key, value| {
+    for normaliser in if is_indexed(view, loaded)? { normalisers } else { &[] } {
+        index::derive(&index_input(id, loaded, *normaliser), &mut |family, key, value| {
             entries.insert((family, key), value);
         });
     }
@@ -280,7 +292,7 @@ fn derived(id: AlertId, loaded: &Loaded, normalisers: &[Normaliser]) -> Derived 
     if let Some(parent) = parent_of(&loaded.alert).filter(|_| !loaded.is_ended()) {
         entries.insert((Family::Links, family::hanging(parent, Hanging::Child, id)), Vec::new());
     }
-    entries
+    Ok(entries)
 }
 
 fn due_times(loaded: &Loaded) -> Vec<(u64, Due)> {
@@ -318,12 +330,12 @@ fn write_derived(
             held::add(writer.unhashed(), id, *normaliser, before.map(Loaded::as_version), after.as_version())?;
         }
     }
-    let new = after.map(|loaded| derived(id, loaded, &normalisers)).unwrap_or_default();
+    let new = after.map(|loaded| derived(writer.view(), id, loaded, &normalisers)).transpose()?.unwrap_or_default();
     match before {
         // Each of these keys holds the id, so none is there yet.
         None => new.into_iter().for_each(|((family, key), value)| writer.insert(family, key, value)),
         Some(before) => {
-            let mut old = derived(id, before, &normalisers);
+            let mut old = derived(writer.view(), id, before, &normalisers)?;
             for (place, value) in new {
                 if old.remove(&place).as_ref() != Some(&value) {
                     writer.set(place.0, place.1, Some(value))?;

@@ -3,7 +3,7 @@
 
 use super::{
     Meta, View, ViewError, Write, approval, audit, callers,
-    command::{Answer, Batch, Command, Outcome, Proposal, Rejection},
+    command::{Answer, Batch, Command, LinePosition, Outcome, Proposal, Rejection},
     commands::{hits, links, policy, sources},
     context::{Applied, Context, answered},
     due, feed, hash_check, level, loss,
@@ -97,9 +97,9 @@ fn execute_member(writer: &mut Writer<'_>, proposal: &Proposal, command: &Comman
         let rules = &rules.ok_or(Rejection::NotFounded)?;
         let rules_changed = proposal.rules_revision != writer.meta.rules_revision;
         let mut step = Context { writer, rules, caller: proposal.caller.as_ref(), rules_changed };
-        match command.prepared().map(|it| it.execute(&mut step, command.bare())).transpose()?.flatten() {
+        match super::prepared::execute(&mut step, command)? {
             Some(done) => Ok(done),
-            None => execute(&mut step, command.bare().clone()),
+            None => execute(&mut step, command.bare().clone(), command.position()),
         }
     })
 }
@@ -127,6 +127,9 @@ fn execute_without_rules(writer: &mut Writer<'_>, proposal: &Proposal) -> Option
         }
         Command::PutSourceGap { system, missing, entries, replaces, sync } => {
             sources::put_gap(writer, proposal.caller.as_ref(), system, *missing, entries, *replaces, *sync)
+        }
+        Command::NoteSync { system, list_hash, step } => {
+            sources::note_sync(writer, proposal.caller.as_ref(), system, *list_hash, step)
         }
         Command::ForgetSource { system } => sources::forget(writer, proposal.caller.as_ref(), system),
         Command::ReportLoss { loss } => loss::report(writer, *loss),
@@ -158,7 +161,7 @@ fn set_time(writer: &mut Writer<'_>, to_ms: u64) -> Applied {
     Ok(writer.done_without_id(Outcome::Changed))
 }
 
-fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
+fn execute(step: &mut Context<'_, '_>, command: Command, position: Option<LinePosition>) -> Applied {
     match command {
         Command::Link { id, link } => links::link(step, id, &link),
         Command::Unlink { id } => links::unlink(step, id),
@@ -169,9 +172,11 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         }
         Command::Due => due::earliest(step),
         Command::DueFirst { keys } => due::first(step, keys),
-        Command::Audited { command, .. } | Command::InRun { command, .. } | Command::Prepared { command, .. } => {
-            execute(step, *command)
-        }
+        Command::Audited { command, .. }
+        | Command::InRun { command, .. }
+        | Command::Ordered { command, .. }
+        | Command::Prepared { command, .. }
+        | Command::PreparedWithKeys { command, .. } => execute(step, *command, position),
         Command::Group { .. } => Err(ViewError("a group is inside another group".into()).into()),
         Command::Undo { run, id, by } => runs::undo::undo(step, run, id, &by),
         Command::PutChangeLimit { alerts } => runs::put_limit(step, alerts),
@@ -201,6 +206,7 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         | Command::BarRejoin { .. }
         | Command::PutSource { .. }
         | Command::PutSourceGap { .. }
+        | Command::NoteSync { .. }
         | Command::ForgetSource { .. }
         | Command::ReportLoss { .. }
         | Command::AcceptLoss { .. }
@@ -215,12 +221,13 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         | Command::Enable { .. } => unreachable!("done by execute_without_rules"),
         Command::Create { id, alert, as_draft } => step.create(id, alert, as_draft),
         Command::Update { id, expected_version, alert } => step.update(id, expected_version, alert),
-        Command::Revert { id, expected_version, alert } => step.revert(id, expected_version, alert),
+        Command::Revert { id, expected_version, alert } => step.revert(id, expected_version, alert, false),
+        Command::Revive { id, expected_version, alert } => step.revert(id, expected_version, alert, true),
         Command::PutApprovalRule { categories } => approval::put_rule(step, &categories),
         Command::DraftChange { id, of, expected_version, alert } => {
             approval::draft(step, id, of, expected_version, alert)
         }
-        Command::Import { id, alert, line_hash } => step.import(id, alert, line_hash),
+        Command::Import { id, alert, line_hash } => step.import(id, alert, line_hash, position),
         Command::Submit { id, expected_version, by, note } => step.submit(id, expected_version, by, note, None),
         Command::VerifiedReview { id, expected_version, by, note, verified_by, approves } => match approves {
             false => step.submit(id, expected_version, by, note, Some(verified_by)),
@@ -235,7 +242,12 @@ fn execute(step: &mut Context<'_, '_>, command: Command) -> Applied {
         Command::Extend { id, expected_version, until_ms, reviewed_by, assessment } => {
             step.extend(id, expected_version, until_ms, reviewed_by, assessment)
         }
-        Command::Restrict { id, expected_version, restriction } => step.restrict(id, expected_version, &restriction),
+        Command::Restrict { id, expected_version, restriction } => {
+            step.restrict(id, expected_version, &restriction, None)
+        }
+        Command::RestrictAll { id, expected_version, restriction, others, as_of } => {
+            step.restrict(id, expected_version, &restriction, Some((others, as_of)))
+        }
         Command::LiftRestriction { id, expected_version, number, by } => step.lift(id, expected_version, number, by),
         Command::Cancel { id, expected_version, reason, by } => step.cancel(id, expected_version, &reason, &by),
         Command::Erase { id, ground, by } => step.erase(id, &ground, &by),

@@ -244,17 +244,58 @@ pub enum Command {
     NameOfficer { verified_by: String, officer: String, name: String },
     /// Replaces the acknowledgement of a check's warnings. Feature version 5.
     AcknowledgeWarnings { check: String, acknowledgement: Option<super::warnings::Acknowledgement> },
+    /// A `Restrict`, with the stored alerts that it reaches as of a revision. Feature version 6.
+    RestrictAll { id: AlertId, expected_version: u64, restriction: Vec<u8>, others: Vec<AlertId>, as_of: u64 },
+    /// A `Revert` that also takes the bureau's cancellation back. Feature version 6.
+    Revive {
+        id: AlertId,
+        expected_version: u64,
+        #[serde(with = "serde_bytes")]
+        alert: Vec<u8>,
+    },
+    /// The start or the end of a sync. Feature version 6.
+    NoteSync { system: String, list_hash: u64, step: SyncStep },
+    /// An `Import` with its position among the lines of its sender. Feature version 6.
+    Ordered { position: LinePosition, command: Box<Command> },
+    /// Replaces `Prepared` from feature version 6.
+    PreparedWithKeys { prepared: Box<super::prepared::PreparedWithKeys>, command: Box<Command> },
+}
+
+/// See `pb::SyncStep`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum SyncStep {
+    Begin { pending: BTreeSet<Option<crate::alert::MissingEntry>> },
+    End { is_whole: bool, is_delta: bool },
+}
+
+/// See `pb::ImportRequest::positions`.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LinePosition {
+    pub sender: u64,
+    pub position: u64,
 }
 
 impl Command {
-    /// The command without its audit record, its run and what is prepared of it.
-    pub fn bare(&self) -> &Self {
+    /// The command that this one wraps.
+    fn inner(&self) -> Option<&Self> {
         match self {
-            Self::Audited { command, .. } | Self::InRun { command, .. } | Self::Prepared { command, .. } => {
-                command.bare()
-            }
-            bare => bare,
+            Self::Audited { command, .. }
+            | Self::InRun { command, .. }
+            | Self::Ordered { command, .. }
+            | Self::Prepared { command, .. }
+            | Self::PreparedWithKeys { command, .. } => Some(command),
+            _ => None,
         }
+    }
+
+    /// This command and those inside it.
+    pub(super) fn layers(&self) -> impl Iterator<Item = &Self> {
+        std::iter::successors(Some(self), |it| it.inner())
+    }
+
+    /// The command without its audit record, its run, its position and what is prepared of it.
+    pub fn bare(&self) -> &Self {
+        self.layers().last().unwrap_or(self)
     }
 
     /// The commands of a group, or else this one. Each gets an answer.
@@ -269,12 +310,8 @@ impl Command {
         self.members().first().unwrap_or(self).bare()
     }
 
-    pub(super) fn prepared(&self) -> Option<&super::prepared::Prepared> {
-        match self {
-            Self::Audited { command, .. } | Self::InRun { command, .. } => command.prepared(),
-            Self::Prepared { prepared, .. } => Some(prepared),
-            _ => None,
-        }
+    pub(super) fn position(&self) -> Option<LinePosition> {
+        self.layers().find_map(|it| if let Self::Ordered { position, .. } = it { Some(*position) } else { None })
     }
 
     fn into_plain(self) -> Vec<Self> {
@@ -286,7 +323,8 @@ impl Command {
                 each(command, &|command| Self::Audited { node_id, record: record.clone(), command })
             }
             Self::InRun { run, command } => each(command, &|command| Self::InRun { run, command }),
-            Self::Prepared { command, .. } => vec![*command],
+            Self::Ordered { position, command } => each(command, &|command| Self::Ordered { position, command }),
+            Self::Prepared { command, .. } | Self::PreparedWithKeys { command, .. } => vec![*command],
             Self::Group { commands } => commands.into_iter().flat_map(Self::into_plain).collect(),
             plain => vec![plain],
         }

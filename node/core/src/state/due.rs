@@ -8,7 +8,7 @@ use super::{
     decisions,
     family::{Due, Family, Hanging, hanging_prefix, parse_due},
     level::{DUE_FIRST_LEVEL, read_command_level},
-    purposes, restrictions, scan_from,
+    purposes, register, restrictions, scan_from,
     writer::read_due_from,
 };
 use crate::limits;
@@ -37,6 +37,7 @@ pub(super) fn earliest(step: &mut Context<'_, '_>) -> Applied {
     has_changed |= purposes::relabel(step)?;
     has_changed |= decisions::migration::advance(step)?;
     has_changed |= restrictions::migration::advance(step)?;
+    has_changed |= register::migration::advance(step)?;
     Ok(step.writer.done_without_id(if has_changed { Outcome::Changed } else { Outcome::Unchanged }))
 }
 
@@ -45,6 +46,7 @@ pub fn next_due_ms(view: &dyn View) -> Result<Option<u64>, ViewError> {
     if purposes::is_relabelling(view)?
         || decisions::migration::next_alert(view)?.is_some()
         || restrictions::is_migrating(view)?
+        || register::migration::is_running(view)?
     {
         return Ok(Some(0));
     }

@@ -320,6 +320,21 @@ pub(super) const RESTRICTED_SCOPES: &[u8] = b"restricted scopes/";
 /// In `Rules`: the key in `Alerts` at which the migration of restrictions continues; absent = done.
 pub(super) const UNREGISTERED_RESTRICTIONS: &[u8] = b"unregistered restrictions";
 
+/// In `Sources`, with an alert id: the bureau's decisions about it. The next four belong to the same register.
+pub(super) const DECISIONS: &[u8] = b"decisions about/";
+/// In `Sources`, with an alert id: its decisions include a restriction.
+pub(super) const RESTRICTED_ALERTS: &[u8] = b"restricted alerts/";
+/// In `Sources`, with the hash of a reference, a subject or an order: the alerts whose decisions have it.
+pub(super) const DECISION_INDEX: &[u8] = b"decision index/";
+/// In `Sources`, with an owner: the categories that its decisions have concerned.
+pub(super) const DECIDED_CATEGORIES: &[u8] = b"decided categories/";
+/// In `Sources`, with an alert id: the migration has registered it ahead of its turn.
+pub(super) const REGISTERED_EARLY: &[u8] = b"registered early/";
+/// In `Rules`: the key in `Alerts` at which that migration continues; absent = done.
+pub(super) const UNREGISTERED_DECISIONS: &[u8] = b"unregistered decisions";
+/// In `Rules`: the last revision before feature version 6.
+pub(super) const REGISTER_REVISION: &[u8] = b"revision before the register";
+
 /// In `Sources`, with an alert id: its open review.
 pub(super) const REVIEWS: &[u8] = b"reviews of decisions/";
 

@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// The highest level that this release knows.
-pub const COMMAND_LEVEL: u32 = 5;
+pub const COMMAND_LEVEL: u32 = 6;
 /// The feature version that introduced received sources, purge deadlines and the count of late changes.
 pub const AGREEMENT_DUTIES_LEVEL: u32 = 2;
 /// The feature version that introduced source records.
@@ -63,6 +63,9 @@ pub const WARNINGS_LEVEL: u32 = 5;
 pub(super) const GROUPS_LEVEL: u32 = 5;
 /// The feature version that introduced accepted audit gaps, officers' names and pinned anchors.
 pub const AUDIT_REVIEW_LEVEL: u32 = 5;
+/// The feature version that introduced the register of decisions and the progress of syncs, and from which the read
+/// decides priority.
+pub const REGISTER_LEVEL: u32 = 6;
 
 // No match here has a wildcard, so that a new command does not compile until it has a feature version.
 #[deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
@@ -74,7 +77,7 @@ impl Command {
         while let Self::Audited { command: inner, .. } | Self::InRun { command: inner, .. } = command {
             (command, level) = (inner, level.max(inner.own_level()));
         }
-        level
+        command.members().iter().map(Self::own_level).fold(level, u32::max)
     }
 
     /// Ignores a command inside it.
@@ -151,6 +154,11 @@ impl Command {
             Self::AcknowledgeWarnings { .. } => WARNINGS_LEVEL,
             Self::Prepared { .. } | Self::Group { .. } => GROUPS_LEVEL,
             Self::AcceptAuditGap { .. } | Self::NameOfficer { .. } => AUDIT_REVIEW_LEVEL,
+            Self::RestrictAll { .. }
+            | Self::Revive { .. }
+            | Self::NoteSync { .. }
+            | Self::Ordered { .. }
+            | Self::PreparedWithKeys { .. } => REGISTER_LEVEL,
             Self::DueFirst { .. } => DUE_FIRST_LEVEL,
             Self::PutClusterQuota { .. } | Self::ReserveQuota { .. } => CLUSTER_QUOTA_LEVEL,
         }
@@ -179,6 +187,9 @@ pub(super) fn enable(writer: &mut Writer<'_>, level: u32) -> Applied {
     }
     if before < RESTRICTIONS_LEVEL && level >= RESTRICTIONS_LEVEL {
         super::restrictions::migration::begin(writer)?;
+    }
+    if before < REGISTER_LEVEL && level >= REGISTER_LEVEL {
+        super::register::migration::begin(writer)?;
     }
     Ok(writer.done_without_id(Outcome::Changed))
 }

@@ -39,9 +39,9 @@ pub mod prepared;
 pub mod preview;
 mod purposes;
 mod quota;
+pub mod register;
 mod requests;
-#[doc(hidden)]
-pub mod restrictions;
+mod restrictions;
 mod revocations;
 mod rules;
 pub mod runs;
@@ -85,8 +85,8 @@ pub use hash_check::{Divergence, HashMark, read_divergence, read_hash_mark};
 pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser_in_force};
 pub use level::{
     AGREEMENT_DUTIES_LEVEL, APPROVAL_LEVEL, AUDIT_REVIEW_LEVEL, CALLERS_LEVEL, CLUSTER_QUOTA_LEVEL, COMMAND_LEVEL,
-    EXCHANGE_LEVEL, OUTBOX_LEVEL, OWNERS_RECORD_LEVEL, RESTRICTIONS_LEVEL, REVERT_LEVEL, RUNS_LEVEL, SITES_LEVEL,
-    SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL, WARNINGS_LEVEL, read_command_level,
+    EXCHANGE_LEVEL, OUTBOX_LEVEL, OWNERS_RECORD_LEVEL, REGISTER_LEVEL, RESTRICTIONS_LEVEL, REVERT_LEVEL, RUNS_LEVEL,
+    SITES_LEVEL, SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL, WARNINGS_LEVEL, read_command_level,
 };
 pub use loss::{Loss, has_changed_after, read_loss};
 pub use meta::Meta;
@@ -94,6 +94,7 @@ pub use migration::{MIGRATIONS, Migration, MigrationStep, estimate_name_entries,
 pub use origin::{Origin, read_reference};
 pub use quota::ClusterQuota;
 pub use requests::done_before;
+pub use restrictions::is_migrating as is_registering_restrictions;
 pub use revocations::{Revoked, read_barred, read_revoked};
 pub use rules::{
     RULE_KINDS, RuleCache, founding, founding_for, is_founded, read_home, read_next_profile, read_rule_document,

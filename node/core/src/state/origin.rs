@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     alert::{AlertId, Label},
-    codec, pb,
+    pb,
 };
 
 /// The scope within which a reference is unique: an owner and a source system, in their stored spelling.
@@ -48,6 +48,6 @@ impl From<&Label> for Origin {
 /// The alert that last had this reference, and whether it still has it.
 pub fn read_reference(view: &dyn View, origin: &Origin, reference: &str) -> Result<Option<(AlertId, bool)>, ViewError> {
     let key = family::source(&origin.party, &origin.authority, &origin.system, reference);
-    let entry: Option<SourceEntry> = view.get(Family::Sources, &key)?.map(|bytes| codec::decode(&bytes)).transpose()?;
+    let entry = view.get(Family::Sources, &key)?.as_deref().map(SourceEntry::decode).transpose()?;
     Ok(entry.map(|entry| (entry.id, entry.live)))
 }

@@ -7,7 +7,7 @@ use prost::Message;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    ViewError, alerts, approval, catalogue,
+    View, ViewError, alerts, approval, catalogue,
     command::{Command, Done, Outcome},
     commands::upsert::{self, SourceEntry},
     context::{Applied, Context},
@@ -15,16 +15,16 @@ use super::{
     family::{self, Due, Family},
     feed::Change,
     indexing::normaliser_in_force,
+    register::{self, Keys},
     restrictions,
 };
 use crate::{
     alert::{
-        AlertId, Header, Label, RuleSet, StoredAlert, priority,
+        AlertId, Header, Label, RuleSet, StoredAlert, limits, priority,
         retention::Limits,
         sections,
         time::{field_ms, from_ms},
     },
-    codec,
     mutants::NamedMutant,
     pb,
     search::{
@@ -49,10 +49,77 @@ pub struct Prepared {
     index: IndexKeys,
 }
 
+/// From feature version 6, the same with what the register of decisions and the two-officer rule need.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PreparedWithKeys {
+    prepared: Prepared,
+    keys: Keys,
+    categories_of_actions: Vec<String>,
+}
+
+/// A prepared record in the form of the cluster's feature version.
+#[derive(Debug, Clone)]
+pub enum Shortcut {
+    Plain(Box<Prepared>),
+    WithKeys(Box<PreparedWithKeys>),
+}
+
+impl Shortcut {
+    /// `None` for a record that needs more than the shortcut. `is_import` is false for a create, whose limits are a
+    /// decision.
+    pub fn of(
+        view: &dyn View,
+        alert: &pb::Alert,
+        (rules, normaliser): (&RuleSet, Normaliser),
+        is_import: bool,
+    ) -> Result<Option<Self>, ViewError> {
+        let Some(prepared) = Prepared::of(alert, rules, normaliser) else { return Ok(None) };
+        if !register::is_enabled(view)? {
+            return Ok(Some(Self::Plain(prepared.into())));
+        }
+        if !is_import && prepared.source_key.is_some() && !limits::Limits::of(alert, rules).is_empty() {
+            return Ok(None);
+        }
+        let categories_of_actions = approval::categories_of_actions(alert, rules).map(str::to_owned).collect();
+        let keys = Keys::of(view, alert, rules)?;
+        Ok(Some(Self::WithKeys(PreparedWithKeys { prepared, keys, categories_of_actions }.into())))
+    }
+
+    /// At least its encoded size.
+    pub fn bytes_max(&self) -> usize {
+        let (prepared, keys) = match self {
+            Self::Plain(it) => (&**it, 0),
+            Self::WithKeys(it) => (&it.prepared, it.keys.bytes_max()),
+        };
+        prepared.label.len() + prepared.index.bytes_max() + keys + 2 * size_of::<PreparedWithKeys>()
+    }
+
+    /// `command` creates or imports the record.
+    pub fn around(shortcut: Option<Self>, command: Command) -> Command {
+        match shortcut {
+            Some(Self::Plain(prepared)) => Command::Prepared { prepared, command: Box::new(command) },
+            Some(Self::WithKeys(prepared)) => Command::PreparedWithKeys { prepared, command: Box::new(command) },
+            None => command,
+        }
+    }
+}
+
+/// Returns `None`, and has written nothing, unless `command` has a shortcut that applies.
+pub(super) fn execute(step: &mut Context<'_, '_>, command: &Command) -> Applied<Option<Done>> {
+    for layer in command.layers() {
+        match layer {
+            Command::Prepared { prepared, .. } => return prepared.execute(step, command, None),
+            Command::PreparedWithKeys { prepared: it, .. } => return it.prepared.execute(step, command, Some(it)),
+            _ => {}
+        }
+    }
+    Ok(None)
+}
+
 impl Prepared {
     /// `None` for a record that needs more than the shortcut: it has a parent, a life cycle or victims, or it may be a
     /// followed alert.
-    pub fn of(alert: &pb::Alert, rules: &RuleSet, normaliser: Normaliser) -> Option<Self> {
+    fn of(alert: &pb::Alert, rules: &RuleSet, normaliser: Normaliser) -> Option<Self> {
         let core = alert.core.as_ref()?;
         let is_simple = core.parent_alert_id.is_empty()
             && alert.lifecycle.is_none()
@@ -72,36 +139,28 @@ impl Prepared {
         })
     }
 
-    /// At least its encoded size.
-    pub fn bytes_max(&self) -> usize {
-        self.label.len() + self.index.bytes_max() + 2 * size_of::<Self>()
-    }
-
-    /// `command` creates or imports the record.
-    pub fn around(prepared: Option<Self>, command: Command) -> Command {
-        match prepared {
-            Some(prepared) => Command::Prepared { prepared: Box::new(prepared), command: Box::new(command) },
-            None => command,
-        }
-    }
-
-    /// Returns `None`, and has written nothing, if `command` must be executed itself.
-    pub(super) fn execute(&self, step: &mut Context<'_, '_>, command: &Command) -> Applied<Option<Done>> {
-        let (id, content, line_hash) = match command {
+    /// Returns `None`, and has written nothing, if the bare form of `wrapped` must be executed itself.
+    fn execute(
+        &self,
+        step: &mut Context<'_, '_>,
+        wrapped: &Command,
+        keyed: Option<&PreparedWithKeys>,
+    ) -> Applied<Option<Done>> {
+        let (id, content, line_hash) = match wrapped.bare() {
             Command::Create { id, alert, as_draft: false } => (*id, alert, 0),
             Command::Import { id, alert, line_hash } => (*id, alert, *line_hash),
             _ => return Ok(None),
         };
         let (label, now_ms) = (step.writer.caches.decode_label(&self.label)?, step.now_ms());
         let expires_at_ms = self.limits.first_expiry(step.rules.retention(&label.category, &label.source), now_ms);
-        if self.settled_at_ms > now_ms || expires_at_ms <= now_ms || !self.becomes_active(step, id, &label)? {
+        if self.settled_at_ms > now_ms || expires_at_ms <= now_ms || !self.becomes_active(step, id, &label, keyed)? {
             return Ok(None);
         }
 
         let (writer, state) = (&mut *step.writer, pb::AlertState::Active as i32);
         if let Some(key) = &self.source_key {
-            let entry = SourceEntry::live(id, self.source_version, line_hash);
-            writer.insert(Family::Sources, key.clone(), codec::encode(&entry));
+            let entry = SourceEntry::live(id, self.source_version, line_hash).after(wrapped.position());
+            writer.insert(Family::Sources, key.clone(), entry.encode());
         }
         writer.meta.revision += 1;
         let label_id = writer.intern(&label)?;
@@ -140,7 +199,13 @@ impl Prepared {
     }
 
     /// True if nothing in the state or the rules can refuse, restrict or outrank the alert.
-    fn becomes_active(&self, step: &Context<'_, '_>, id: AlertId, label: &Label) -> Result<bool, ViewError> {
+    fn becomes_active(
+        &self,
+        step: &Context<'_, '_>,
+        id: AlertId,
+        label: &Label,
+        keyed: Option<&PreparedWithKeys>,
+    ) -> Result<bool, ViewError> {
         let (view, rules) = (step.writer.view(), step.rules);
         let has = |family, key: &[u8]| step.writer.get(family, key).map(|value| value.is_some());
         let is_closed = || {
@@ -149,15 +214,22 @@ impl Prepared {
                 .iter()
                 .any(|it| it.has_ended() && it.governs(&label.source, &label.owner_party, rules.home()))
         };
+        let rule = approval::read_rule(view)?;
+        let mut categories = keyed.iter().flat_map(|it| &it.categories_of_actions).chain([&label.category]);
+        let meets_nothing = || match keyed {
+            Some(keyed) => keyed.keys.may_match(view, label, rules).map(|it| !it),
+            None => Ok(!register::is_enabled(view)?
+                && !restrictions::may_inherit(view, label, rules)?
+                && !self.index.may_share_an_identifier(view)?),
+        };
         Ok(!step.rules_changed
             && rules.next_normaliser().is_none()
             && normaliser_in_force(rules, step.writer.caches.normalisers)?.version() == self.index.normaliser()
             && step.may_keep(&label.owner_party, &label.owner_authority)
             && !is_closed()
-            && !approval::covers(&approval::read_rule(view)?, rules, &label.category, &label.owner_party)
+            && !categories.any(|it| approval::covers(&rule, rules, it, &label.owner_party))
             && !has(Family::Alerts, id.as_bytes())?
             && !self.source_key.as_ref().map_or(Ok(false), |key| has(Family::Sources, key))?
-            && !restrictions::may_inherit(view, label, rules)?
-            && !self.index.may_share_an_identifier(view)?)
+            && meets_nothing()?)
     }
 }

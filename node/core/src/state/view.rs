@@ -117,8 +117,8 @@ pub struct Overlay<'a> {
 /// True for the few keys that most commands of a chunk read.
 fn is_read_often(family: Family, key: &[u8]) -> bool {
     match family {
-        Family::Rules => key == family::APPROVAL_RULE,
-        Family::Sources => key.starts_with(family::RESTRICTED_SCOPES),
+        Family::Rules => [family::APPROVAL_RULE, family::UNREGISTERED_DECISIONS].contains(&key),
+        Family::Sources => key.starts_with(family::DECIDED_CATEGORIES) || key.starts_with(family::RESTRICTED_SCOPES),
         Family::Requests => super::requests::is_floor_key(key),
         _ => false,
     }

@@ -56,6 +56,13 @@ impl Caches {
     }
 }
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum RunKind {
+    /// It has written to a source's record.
+    Sync,
+    Other,
+}
+
 /// The overlay of one batch with its counters.
 pub(super) struct Writer<'a> {
     overlay: Overlay<'a>,
@@ -65,6 +72,8 @@ pub(super) struct Writer<'a> {
     pub caches: &'a mut Caches,
     /// The current command is part of a run that has reached the change limit.
     pub is_at_limit: bool,
+    /// The run that the current command is part of.
+    pub run: Option<RunKind>,
 }
 
 impl<'a> Writer<'a> {
@@ -75,6 +84,7 @@ impl<'a> Writer<'a> {
             overlay: Overlay::new(base),
             caches,
             is_at_limit: false,
+            run: None,
         })
     }
 

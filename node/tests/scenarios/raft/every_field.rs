@@ -474,7 +474,7 @@ async fn every_field_of_every_stored_message_comes_back_through_restart_snapshot
         .zip(1..)
         .map(|(alert, line)| pb::ImportLine { line, alert: Some(as_json(&filler, alert)) })
         .collect();
-    let request = pb::ImportRequest { context: there.context("ann"), lines };
+    let request = pb::ImportRequest { context: there.context("ann"), lines, ..Default::default() };
     let peer = ForwardedCaller { caller: bureau(), certificate_serial: "0a".into() };
     let method = "/alertstore.v1.AlertService/Import";
     let request = forward_request(method, request.encode_to_vec().into(), &peer, soon(30));

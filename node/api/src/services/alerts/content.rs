@@ -10,7 +10,7 @@ use alert_core::{
         validate::{quality_flags, validate, validate_followed, validate_update},
     },
     pb,
-    state::{Origin, approval::refusal_to_edit, command::Command, exchange::is_followed, prepared},
+    state::{Origin, approval::refusal_to_edit, command::Command, exchange::is_followed, prepared::Shortcut},
 };
 use alert_runtime::limits::RECORD_BYTES_COPIED_UNCHECKED_MAX;
 use prost::Message;
@@ -36,7 +36,7 @@ pub(crate) struct Prepared {
     pub content: Vec<u8>,
     pub warnings: Vec<pb::Fault>,
     /// Only from [`Api::prepare_new`].
-    pub shortcut: Option<prepared::Prepared>,
+    pub shortcut: Option<Shortcut>,
 }
 
 /// Checks a record under the rules of `here`, flags what it falls short of where its source may, and encodes its
@@ -125,12 +125,20 @@ pub(super) fn refuse(faults: Vec<pb::Fault>) -> Box<ApiError> {
 
 impl Api {
     /// [`prepare`] for a new alert. It also interprets the record, once for all nodes.
-    pub(super) fn prepare_new(&self, alert: &pb::Alert, here: &Reading) -> Result<Prepared, Vec<pb::Fault>> {
-        let (alert, warnings) = checked(alert, None, here)?;
+    pub(super) fn prepare_new(
+        &self,
+        alert: &pb::Alert,
+        here: &Reading,
+        is_import: bool,
+    ) -> ApiResult<Result<Prepared, Vec<pb::Fault>>> {
+        let (alert, warnings) = match checked(alert, None, here) {
+            Ok(checked) => checked,
+            Err(faults) => return Ok(Err(faults)),
+        };
         let content = alert.encode_to_vec();
         let has_room = content.len() <= PREPARED_RECORD_BYTES_MAX && self.store().has_groups();
-        let shortcut = has_room.then(|| prepared::Prepared::of(&alert, &here.rules, here.normaliser)).flatten();
-        Ok(Prepared { content, warnings, shortcut })
+        let shortcut = || Shortcut::of(&*here.handle.view, &alert, (&here.rules, here.normaliser), is_import);
+        Ok(Ok(Prepared { content, warnings, shortcut: has_room.then(shortcut).transpose()?.flatten() }))
     }
 
     /// The canonical form of a record that is identified by its source and reference.
@@ -165,10 +173,10 @@ impl Judge for pb::CreateRequest {
     fn judge(&self, api: &Api, here: &Reading) -> Judged {
         let alert = required(&self.alert)?;
         let alert = api.canonical_record(here, Cow::Borrowed(alert))?;
-        let prepared = if self.as_draft { prepare(&alert, None, here) } else { api.prepare_new(&alert, here) };
+        let prepared = if self.as_draft { prepare(&alert, None, here) } else { api.prepare_new(&alert, here, false)? };
         let Prepared { content, warnings, shortcut } = prepared.map_err(refuse)?;
         let command = Command::Create { id: api.new_id(), alert: content, as_draft: self.as_draft };
-        Ok((prepared::Prepared::around(shortcut, command), warnings))
+        Ok((Shortcut::around(shortcut, command), warnings))
     }
 }
 

@@ -7,9 +7,9 @@ use alert_core::{
     alert::{Sight, attachment, lifecycle::is_over, validate::validate_restriction},
     pb,
     state::{
-        command::{Answer, Command, Done, Outcome, Rejection},
-        prepared::Prepared,
-        read_source,
+        command::{Answer, Command, Done, LinePosition, Outcome, Rejection},
+        prepared::Shortcut,
+        read_source, register,
     },
 };
 use alert_runtime::{
@@ -74,12 +74,21 @@ impl Operate for pb::ImportRequest {
             let message = format!("a message may hold at most {IMPORT_LINES_PER_MESSAGE_MAX} lines");
             return Err(ApiError::field("lines", "TOO_MANY", message));
         }
+        if !self.positions.is_empty() && self.positions.len() != self.lines.len() {
+            return Err(ApiError::field("positions", "INCONSISTENT", "must have one number for each line, or none"));
+        }
         let here = api.here(call).await?;
         let (rules_revision, checked_at) = (here.handle.meta.rules_revision, here.handle.meta.revision);
-        let lines = self.lines.clone();
+        let (sender, is_ordered) = (self.sender, self.sender != 0 && register::is_enabled(&*here.handle.view)?);
+        let position =
+            |at| self.positions.get(at).filter(|_| is_ordered).map(|&position| LinePosition { sender, position });
+        let lines = Vec::from_iter(self.lines.iter().cloned().zip((0..).map(position)));
         let checker = api.clone();
         let checked = api.host().run(Lane::Read, move || {
-            lines.into_iter().map(|line| Checked::new(&checker, line, &here)).collect::<ApiResult<Vec<_>>>()
+            lines
+                .into_iter()
+                .map(|(line, position)| Checked::new(&checker, line, position, &here))
+                .collect::<ApiResult<Vec<_>>>()
         });
         let checked = checked.await?;
         let answers = api.import_in_groups(call, rules_revision, &checked).await?;
@@ -120,18 +129,24 @@ struct Checked {
     content: Option<Vec<u8>>,
     /// As `Command::Import` has it.
     line_hash: u64,
-    shortcut: Option<Prepared>,
+    position: Option<LinePosition>,
+    shortcut: Option<Shortcut>,
     faults: Vec<pb::Fault>,
 }
 
 impl Checked {
     fn command(&self, api: &Api) -> Option<Command> {
         let command = Command::Import { id: api.new_id(), alert: self.content.clone()?, line_hash: self.line_hash };
-        Some(Prepared::around(self.shortcut.clone(), command))
+        let command = Shortcut::around(self.shortcut.clone(), command);
+        // A source version orders the lines by itself.
+        Some(match self.position.filter(|_| self.line_hash != 0) {
+            Some(position) => Command::Ordered { position, command: Box::new(command) },
+            None => command,
+        })
     }
 
-    fn new(api: &Api, line: pb::ImportLine, here: &Reading) -> ApiResult<Self> {
-        let refused = |faults| Ok(Self { content: None, line_hash: 0, shortcut: None, faults });
+    fn new(api: &Api, line: pb::ImportLine, position: Option<LinePosition>, here: &Reading) -> ApiResult<Self> {
+        let refused = |faults| Ok(Self { content: None, line_hash: 0, position, shortcut: None, faults });
         let Some(sent) = line.alert else {
             return refused(vec![fault("alert", "REQUIRED", "the record is required")]);
         };
@@ -149,7 +164,7 @@ impl Checked {
         let old = held.map(|seen| seen.stored.to_alert()).transpose()?;
         let prepared = match &old {
             Some(old) => prepare(alert, Some(old), here),
-            None => api.prepare_new(alert, here).and_then(|mut prepared| {
+            None => api.prepare_new(alert, here, true)?.and_then(|mut prepared| {
                 let (content, warnings) = restrictions(alert, here)?;
                 prepared.shortcut.take_if(|_| !content.is_empty());
                 prepared.content.extend(content);
@@ -158,7 +173,9 @@ impl Checked {
             }),
         };
         match prepared {
-            Ok(it) => Ok(Self { content: Some(it.content), line_hash, shortcut: it.shortcut, faults: it.warnings }),
+            Ok(it) => {
+                Ok(Self { content: Some(it.content), line_hash, position, shortcut: it.shortcut, faults: it.warnings })
+            }
             Err(faults) => refused(faults),
         }
     }
@@ -166,7 +183,7 @@ impl Checked {
 
 impl Judge for pb::ImportLine {
     fn judge(&self, api: &Api, here: &Reading) -> Judged {
-        let checked = Checked::new(api, self.clone(), here)?;
+        let checked = Checked::new(api, self.clone(), None, here)?;
         match checked.command(api) {
             Some(command) => Ok((command, checked.faults)),
             None => Err(ApiError::faulty(ErrorCode::RecordInvalid, checked.faults)),
@@ -214,7 +231,7 @@ impl Api {
             let mut bytes = 0;
             let fits = |line: &&Checked| {
                 bytes +=
-                    line.content.as_ref().map_or(0, Vec::len) + line.shortcut.as_ref().map_or(0, Prepared::bytes_max);
+                    line.content.as_ref().map_or(0, Vec::len) + line.shortcut.as_ref().map_or(0, Shortcut::bytes_max);
                 bytes <= GROUP_BYTES_MAX
             };
             let group;
@@ -244,7 +261,7 @@ impl Api {
                 Ok(Err(Rejection::RulesChanged)) => {
                     let here = Box::pin(self.here(call)).await?;
                     rules_revision = here.handle.meta.rules_revision;
-                    checked = Checked::new(self, line.clone(), &here)?;
+                    checked = Checked::new(self, line.clone(), checked.position, &here)?;
                 }
                 other => break other?,
             }

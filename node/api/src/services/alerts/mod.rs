@@ -30,7 +30,7 @@ pub(crate) use import::outcome_of;
 pub(crate) use life::{cancellation, officer};
 pub(crate) use page::{Page, Room};
 use tonic::{Request, Streaming};
-pub(crate) use warnings::{held_back, warnings_of};
+pub(crate) use warnings::warnings_of;
 
 use super::{Reply, service};
 use crate::pipeline::{stream::AnswerStream, unary::Api};

@@ -2,19 +2,18 @@
 
 use alert_core::{
     alert::{
-        AlertId, StoredAlert,
-        fault::{STILL_SHOWN, warning},
+        AlertId,
+        fault::{ALSO_RESTRICTED, STILL_SHOWN, warning},
         validate::validate_restriction,
     },
     pb::{self, restriction_service_server::RestrictionService},
     state::{
-        RESTRICTIONS_LEVEL,
+        REGISTER_LEVEL, RESTRICTIONS_LEVEL,
         command::Command,
-        family::Family,
-        restrictions::{is_migrating, scan_entries, uncovered},
+        is_registering_restrictions,
+        register::{self, Reached, scan_restricted, stored_in_reach},
     },
 };
-use alert_runtime::backend::Level;
 use prost::Message;
 use tonic::Code;
 
@@ -56,71 +55,56 @@ impl Operate for pb::RestrictRequest {
         if restriction.requested_by.is_empty() {
             restriction.requested_by = officer(call);
         }
-        let successors = api.successors(call, id, &restriction).await?;
+        // `apply` looks at the alerts that change after this state.
+        let here = api.here(call).await?;
+        let (canonical, is_enabled) = (here.canonical(&restriction), register::is_enabled(&*here.handle.view)?);
+        let work = move |it: &Reading, _: &Gone| {
+            Ok(stored_in_reach(&*it.handle.view, (&it.rules, it.normaliser), &it.viewer, id, &canonical)?)
+        };
+        let (reading, reached) = api.work_on(call, Class::Search, here, work).await?;
         let judge = |here: &Reading| {
-            if let Some(names) = successors {
-                let message = format!("the alert has ended, but others have its subject; restrict them first: {names}");
-                return Err(ApiError::new(ErrorCode::WrongState, message));
+            if restriction.whole_person {
+                require_level(here, REGISTER_LEVEL)?;
             }
             let restriction = here.canonical(&restriction);
             let faults = validate_restriction(&restriction, &here.rules, here.now_ms);
             let warnings = ApiError::unless_valid(ErrorCode::RequestInvalid, "restriction", faults)?;
             let (expected_version, restriction) = (self.expected_version, restriction.encode_to_vec());
-            Ok((Command::Restrict { id, expected_version, restriction }, warnings))
+            let (others, as_of) = (reached.iter().map(|it| it.id).collect(), reading.handle.meta.revision);
+            let command = match is_enabled {
+                true => Command::RestrictAll { id, expected_version, restriction, others, as_of },
+                false => Command::Restrict { id, expected_version, restriction },
+            };
+            Ok((command, warnings))
         };
         let mut response = api.change_and_warn(call, judge).await?;
-        let missed = async { api.name_uncovered(call, api.here(call).await?, id, &restriction, Code::Ok).await };
-        let message = match missed.await {
-            Ok(names) => {
-                names.map(|it| format!("other alerts on this subject are not restricted; restrict them too: {it}"))
-            }
-            Err(error) => {
-                Some(format!("failed to look for other alerts on this subject; search for them: {}", error.message))
-            }
-        };
-        response.warnings.extend(message.map(|it| warning("alert", STILL_SHOWN, it)));
+        if let Some(names) = api.name_reached(call, &reading, &reached).await? {
+            response.warnings.push(match is_enabled {
+                true => warning(
+                    "alert",
+                    ALSO_RESTRICTED,
+                    format!("it also applies to these alerts on the subject: {names}"),
+                ),
+                false => {
+                    warning("alert", STILL_SHOWN, format!("restrict these other alerts on the subject too: {names}"))
+                }
+            });
+        }
         Ok(response)
     }
 }
 
 impl Api {
-    /// For an ended alert, because the caller may hold the old id of an entry that its list has renumbered.
-    async fn successors(&self, call: &Call, id: AlertId, restriction: &pb::Restriction) -> ApiResult<Option<String>> {
-        let here = self.here(call).await?;
-        let Some(bytes) = here.handle.view.get(Family::Alerts, id.as_bytes())? else { return Ok(None) };
-        let header = StoredAlert::decode_header(&bytes)?;
-        let has_ended = [pb::AlertState::Expired, pb::AlertState::Deleted].map(i32::from).contains(&header.state);
-        if !has_ended || !here.viewer.owns(&*self.labels(&here).get(header.label)?) {
-            return Ok(None);
-        }
-        // A refusal tells a retry that no earlier attempt was applied, so it needs the latest state.
-        let latest = self.reading_at(call, Level::Linearizable).await?;
-        self.name_uncovered(call, latest, id, restriction, Code::FailedPrecondition).await
-    }
-
-    /// Names the [`uncovered`] alerts for a message, and audits that. A refusal names only possible successors.
-    async fn name_uncovered(
-        &self,
-        call: &Call,
-        reading: Reading,
-        id: AlertId,
-        restriction: &pb::Restriction,
-        outcome: Code,
-    ) -> ApiResult<Option<String>> {
-        let restriction = reading.canonical(restriction);
-        let work = move |it: &Reading, _: &Gone| {
-            Ok(uncovered(&*it.handle.view, (&it.rules, it.normaliser), &it.viewer, id, &restriction, it.now_ms)?)
-        };
-        let (reading, mut found) = self.work_on(call, Class::Search, reading, work).await?;
-        found.retain(|it| outcome == Code::Ok || it.may_be_successor);
-        let shown = Vec::from_iter(found.iter().filter(|it| !it.is_withheld).map(|it| it.id).take(IDS_SHOWN_MAX));
+    /// Names the alerts for a message, and audits that.
+    async fn name_reached(&self, call: &Call, reading: &Reading, reached: &[Reached]) -> ApiResult<Option<String>> {
+        let shown = Vec::from_iter(reached.iter().filter(|it| !it.is_withheld).map(|it| it.id).take(IDS_SHOWN_MAX));
         if !shown.is_empty() {
-            self.audit(call, shown.iter().copied().map(told_of).collect(), reading.handle.meta.revision, outcome)
+            self.audit(call, shown.iter().copied().map(told_of).collect(), reading.handle.meta.revision, Code::Ok)
                 .await?;
         }
         let mut names = Vec::from_iter(shown.iter().map(AlertId::to_string));
-        names.extend((found.len() > shown.len()).then(|| format!("{} not shown", found.len() - shown.len())));
-        Ok((!found.is_empty()).then(|| names.join(", ")))
+        names.extend((reached.len() > shown.len()).then(|| format!("{} not shown", reached.len() - shown.len())));
+        Ok((!reached.is_empty()).then(|| names.join(", ")))
     }
 }
 
@@ -132,7 +116,7 @@ impl Operate for pb::ListRestrictionsRequest {
         let page = Page::open(api, call, self.page_size, &self.page_token, &[])?;
         let reading = api.reading(call, self.read.as_ref()).await?;
         require_level(&reading, RESTRICTIONS_LEVEL)?;
-        if is_migrating(&*reading.handle.view)? {
+        if is_registering_restrictions(&*reading.handle.view)? {
             let message = "the upgrade to feature version 5 is still registering earlier restrictions; try again later";
             return Err(ApiError::new(ErrorCode::Unimplemented, message));
         }
@@ -140,9 +124,9 @@ impl Operate for pb::ListRestrictionsRequest {
         let work = move |state: &Reading, gone: &Gone| {
             let (mut alerts, mut disclosed, mut room, mut last) =
                 (Vec::new(), Vec::new(), Room::new(limit, gone), None);
-            scan_entries(&*state.handle.view, after, |id, entry| -> ApiResult<bool> {
-                let restrictions = Vec::from_iter(entry.standing(state.now_ms).cloned());
-                if restrictions.is_empty() || !entry.is_kept_by(&state.viewer) {
+            let keeper = (&*state.viewer, state.now_ms);
+            scan_restricted(&*state.handle.view, keeper, after, |id, source, restrictions| -> ApiResult<bool> {
+                if restrictions.is_empty() {
                     return gone.check().map(|()| true);
                 }
                 let header = finder.find(state, id)?.map(|seen| seen.stored.header);
@@ -152,7 +136,7 @@ impl Operate for pb::ListRestrictionsRequest {
                 let alert = pb::RestrictedAlert {
                     alert_id: id.to_string(),
                     state: header.map_or(0, |it| it.state),
-                    source: entry.source().into(),
+                    source: source.into(),
                     reference: summary.reference,
                     subject: summary.subject,
                     restrictions,

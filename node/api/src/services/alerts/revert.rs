@@ -9,6 +9,7 @@ use alert_core::{
     state::{
         REVERT_LEVEL,
         command::Command,
+        register,
         runs::{read_lacking_parts, version_before},
     },
 };
@@ -55,10 +56,12 @@ impl Judge for pb::RevertRequest {
         })?;
         // Today's rules apply, but it may keep the codes that were withdrawn since.
         let prepared = prepare(&earlier, Some(&earlier), here).map_err(refuse)?;
-        Ok((
-            Command::Revert { id, expected_version: self.expected_version, alert: prepared.content },
-            prepared.warnings,
-        ))
+        let (expected_version, alert) = (self.expected_version, prepared.content);
+        let command = match self.revive && register::is_enabled(&*here.handle.view)? {
+            true => Command::Revive { id, expected_version, alert },
+            false => Command::Revert { id, expected_version, alert },
+        };
+        Ok((command, prepared.warnings))
     }
 }
 

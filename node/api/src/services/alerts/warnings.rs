@@ -1,9 +1,9 @@
 //! Tells the author of a write what it has caused beside the new version.
 
 use alert_core::{
-    alert::fault::{HELD_BACK, OPEN_HITS, warning},
+    alert::fault::{HELD_BACK, LIMITS_KEPT, OPEN_HITS, STILL_RESTRICTED, warning},
     pb,
-    state::{Notified, View, command::Done, restrictions::has_inherited},
+    state::{Notified, View, command::Done, register::effects},
 };
 
 use crate::{
@@ -13,15 +13,31 @@ use crate::{
 };
 
 /// `view` is the state after the write, or after its preview.
-pub(crate) fn held_back(view: &dyn View, done: &Done) -> ApiResult<Option<pb::Fault>> {
-    let message = "this alert has inherited a restriction; see 'alertctl restrictions'";
-    Ok(has_inherited(view, done.id, done.version)?.then(|| warning("lifecycle.restrictions", HELD_BACK, message)))
-}
-
-/// [`held_back`], and the warning of open hits.
 pub(crate) fn warnings_of(view: &dyn View, done: &Done) -> ApiResult<Vec<pb::Fault>> {
-    let (mut warnings, Notified { hits, unreachable, .. }) =
-        (Vec::from_iter(held_back(view, done)?), Notified::by(view, done)?);
+    let (effects, Notified { hits, unreachable, .. }) =
+        (effects(view, done.id, done.version)?, Notified::by(view, done)?);
+    let all = [
+        (
+            effects.is_held_back,
+            "lifecycle.restrictions",
+            HELD_BACK,
+            "this alert has inherited a restriction; see 'alertctl restrictions'",
+        ),
+        (
+            effects.has_kept_limits,
+            "core",
+            LIMITS_KEPT,
+            "this alert keeps the narrower audience that the bureau has given it",
+        ),
+        (
+            effects.has_detached_restriction,
+            "restriction_number",
+            STILL_RESTRICTED,
+            "the restriction stays for the subject that this alert had before; to end it, lift it again",
+        ),
+    ];
+    let mut warnings =
+        Vec::from_iter(all.into_iter().filter(|it| it.0).map(|(_, path, code, text)| warning(path, code, text)));
     if hits > 0 {
         let mut message = format!("open hits whose reporters get a notice: {hits}; see 'alertctl hit list'");
         if unreachable > 0 {

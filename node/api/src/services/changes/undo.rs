@@ -26,7 +26,7 @@ use crate::{
     },
     request::{call::Call, operations, operations::Operation},
     services::{
-        alerts::{Page, held_back, officer},
+        alerts::{Page, officer, warnings_of},
         exchange::require_level,
     },
 };
@@ -132,7 +132,10 @@ fn outcome(view: &dyn View, id: AlertId, answer: Answer) -> ApiResult<pb::UndoOu
             let status =
                 if done.outcome == Outcome::Changed { UndoStatus::Restored } else { UndoStatus::AlreadyUndone };
             let lacks = (!lacks.is_empty()).then(|| format!("it lacks {lacks}"));
-            let held = held_back(view, &done)?.map(|warning| warning.message);
+            let held = warnings_of(view, &done)?
+                .into_iter()
+                .find(|it| it.code == alert_core::alert::fault::HELD_BACK)
+                .map(|warning| warning.message);
             (status, Vec::from_iter(lacks.into_iter().chain(held)).join(", and "))
         }
         Err(Rejection::VersionConflict { .. }) => (UndoStatus::ChangedSince, String::new()),

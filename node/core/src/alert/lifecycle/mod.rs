@@ -11,7 +11,6 @@ mod tombstone;
 mod transition;
 
 pub use action::{ActionGround, ShownAction, action_for, next_effect_boundary, owners_text};
-pub(crate) use restriction::covers;
 pub use restriction::{ActiveFlag, EffectiveRestrictions, effective, is_over, next_boundary};
 pub use tombstone::tombstone;
 pub use transition::{Next, Standing, Step, WrongState, settle, standing, transition};

@@ -83,21 +83,6 @@ pub fn is_over(restriction: &pb::Restriction, now_ms: u64) -> bool {
     span(restriction).is_none_or(|(_, until)| until.is_some_and(|until| until <= now_ms))
 }
 
-/// True if `own` does all that `other` does from now on, in each of its territories.
-pub(crate) fn covers(own: &pb::Restriction, other: &pb::Restriction, now_ms: u64) -> bool {
-    use pb::RestrictionKind::{Blocked, Flagged};
-    let Some(((own_from, own_until), (from, until))) = span(own).zip(span(other)) else { return false };
-    let is_as_long = own_from <= from.max(now_ms) && own_until.unwrap_or(u64::MAX) >= until.unwrap_or(u64::MAX);
-    let is_as_wide = own.territories.is_empty() || territories(own).is_superset(&territories(other));
-    is_as_long
-        && match (own.kind(), other.kind()) {
-            (Blocked, _) => true,
-            (_, Blocked) => false,
-            (Flagged, kind) => is_as_wide && kind == Flagged && own.substitute_action == other.substitute_action,
-            _ => is_as_wide,
-        }
-}
-
 fn is_in_effect(restriction: &pb::Restriction, now_ms: u64) -> bool {
     span(restriction).is_some_and(|(from, until)| from <= now_ms && until.is_none_or(|until| now_ms < until))
 }

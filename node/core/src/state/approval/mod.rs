@@ -55,12 +55,48 @@ fn category<'a>(alert: &'a pb::Alert, rules: &'a RuleSet) -> &'a str {
     rules.resolve(lists::CATEGORY, code.map_or("", |code| &code.value))
 }
 
-/// True if a caller writes, and the rule covers one of these versions.
-fn applies(step: &Context<'_, '_>, versions: &[Option<&pb::Alert>]) -> Result<bool, ViewError> {
+/// The categories that usually ask for a coercive action. Any other one belongs to the category of its own name.
+const USUAL_CATEGORIES: &[(&str, &[&str])] = &[
+    ("arrest-provisional", &["arrest"]),
+    ("arrest-local", &["arrest"]),
+    ("prevent-travel", &["child-at-risk", "vulnerable-person"]),
+    ("refuse-entry", &["refusal-of-entry"]),
+    ("seize", &["object-seizure"]),
+    ("secure-evidence", &["object-evidence"]),
+];
+
+/// True for an action that needs a certificate on a foreign alert.
+fn is_coercive(action: &str, rules: &RuleSet) -> bool {
+    rules.attribute(lists::ACTION, action, attributes::WITHOUT_LOCAL_EFFECT).is_some()
+}
+
+/// The usual categories of those of these actions that are coercive.
+fn usual_categories<'a>(actions: impl Iterator<Item = &'a pb::Code>, rules: &RuleSet) -> impl Iterator<Item = &'a str> {
+    actions.map(|it| it.value.as_str()).filter(|it| is_coercive(it, rules)).flat_map(|action| {
+        let listed = USUAL_CATEGORIES.iter().filter(move |it| it.0 == action).flat_map(|it| it.1.iter().copied());
+        listed.chain([action])
+    })
+}
+
+/// The categories whose rule covers an alert because of its own action or a local effect.
+pub(super) fn categories_of_actions<'a>(alert: &'a pb::Alert, rules: &RuleSet) -> impl Iterator<Item = &'a str> {
+    let effects = alert.action.iter().flat_map(|it| &it.local_effects).flat_map(|it| &it.action);
+    usual_categories(alert.action.iter().flat_map(|it| &it.action).chain(effects), rules)
+}
+
+/// True if a caller writes, and the rule covers one of these versions. From feature version 6 their actions count too,
+/// and a flag's `substitute`.
+fn applies(
+    step: &Context<'_, '_>,
+    versions: &[Option<&pb::Alert>],
+    substitute: Option<&pb::Code>,
+) -> Result<bool, ViewError> {
     let (rule, rules) = (read_rule(step.writer.view())?, step.rules);
+    let has_actions = !rule.is_empty() && super::register::is_enabled(step.writer.view())?;
     let is_covered = |alert: &&pb::Alert| {
-        let category = alert.core.as_ref().and_then(|core| core.category.as_ref());
-        covers(&rule, rules, category.map_or("", |code| &code.value), &owner_of(alert).0)
+        let of_actions = categories_of_actions(alert, rules).chain(usual_categories(substitute.into_iter(), rules));
+        let mut categories = of_actions.filter(|_| has_actions).chain([category(alert, rules)]);
+        !rule.is_empty() && categories.any(|it| covers(&rule, rules, it, &owner_of(alert).0))
     };
     Ok(step.caller.is_some() && versions.iter().flatten().any(is_covered))
 }
@@ -87,19 +123,17 @@ fn approved_part(alert: &pb::Alert, rules: &RuleSet) -> impl PartialEq + use<> {
 /// Refuses content that is about to come into force without a review. No `before` is a new alert.
 pub(super) fn check(step: &Context<'_, '_>, before: Option<&pb::Alert>, after: &pb::Alert) -> Applied<()> {
     match before {
-        _ if !applies(step, &[before, Some(after)])? => Ok(()),
+        _ if !applies(step, &[before, Some(after)], None)? => Ok(()),
         None => Err(invalid("core.category", FOR_NEW_ALERT)),
         Some(before) if approved_part(before, step.rules) == approved_part(after, step.rules) => Ok(()),
         Some(_) => Err(invalid("core.category", FOR_CHANGE)),
     }
 }
 
-/// True for a flag that would give a covered alert a coercive action: one that needs a certificate on a foreign alert.
+/// True for a flag that would give a covered alert a coercive action.
 pub(super) fn forbids(step: &Context<'_, '_>, alert: &pb::Alert, flag: &pb::Restriction) -> Result<bool, ViewError> {
-    let is_coercive = |action: &pb::Code| {
-        step.rules.attribute(lists::ACTION, &action.value, attributes::WITHOUT_LOCAL_EFFECT).is_some()
-    };
-    Ok(flag.substitute_action.as_ref().is_some_and(is_coercive) && applies(step, &[Some(alert)])?)
+    let action = flag.substitute_action.as_ref();
+    Ok(action.is_some_and(|it| is_coercive(&it.value, step.rules)) && applies(step, &[Some(alert)], action)?)
 }
 
 pub(super) fn check_flag(step: &Context<'_, '_>, alert: &pb::Alert, flag: &pb::Restriction) -> Applied<()> {

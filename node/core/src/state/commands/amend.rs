@@ -20,8 +20,8 @@ use crate::{
         context::{Applied, Context, check_length, invalid, undecodable},
         decisions,
         exchange::record,
-        restrictions::{self, Inherited},
-        submitters,
+        register::{self, Author, Decided, orders},
+        restrictions, submitters,
     },
 };
 
@@ -162,12 +162,14 @@ impl Context<'_, '_> {
         let start = field_ms(&lifecycle.valid_from).map_or(self.now_ms(), |start| start.max(self.now_ms()));
         lifecycle.valid_from = Some(from_ms(start));
         let lifecycle = Some(self.with_expiry(id, &loaded.alert, lifecycle)?);
-        let mut alert = pb::Alert { lifecycle, ..loaded.alert.clone() };
-        let inherited = Inherited::apply(self, id, Some(&loaded), &mut alert)?;
+        let (mut alert, mut content) = (pb::Alert { lifecycle, ..loaded.alert.clone() }, loaded.stored.alert.clone());
+        let this = (id, Some((&loaded, &loaded.alert)));
+        let mut decided = Decided::apply(self, this, (&mut alert, &mut content), Author::Bureau, false)?;
+        decided.restrict(self, id, Some(&loaded), &mut alert)?;
         let (state, held) = self.settle(id, &alert)?;
-        inherited.note(self.writer, id)?;
+        decided.note(self, id)?;
         submitters::note(self.writer, id, None)?;
-        let (content, by) = (loaded.stored.alert.clone(), self.caller.cloned());
+        let by = self.caller.cloned();
         self.store_settled(&loaded, Draft { id, content, alert, state, change: APPROVED, by }, held)
     }
 
@@ -199,10 +201,21 @@ impl Context<'_, '_> {
         self.change_and_settle(id, loaded, Some(lifecycle), "extend")
     }
 
-    pub fn restrict(&mut self, id: AlertId, expected_version: u64, restriction: &[u8]) -> Applied {
+    /// `found` has the stored alerts in its reach, and the revision at which the leader looked for them.
+    pub fn restrict(
+        &mut self,
+        id: AlertId,
+        expected_version: u64,
+        restriction: &[u8],
+        found: Option<(Vec<AlertId>, u64)>,
+    ) -> Applied {
         let mut restriction = pb::Restriction::decode(restriction).map_err(undecodable)?;
         restriction.from.get_or_insert(from_ms(self.writer.meta.time_ms));
         (restriction.lifted_at, restriction.lifted_by) = (None, String::new());
+        if register::is_enabled(self.writer.view())? {
+            let found = found.unwrap_or((Vec::new(), self.writer.meta.revision));
+            return orders::restrict(self, (id, expected_version), restriction, found);
+        }
         if let Some(done) = restrictions::restrict_ended(self, id, expected_version, &restriction)? {
             return Ok(done);
         }
@@ -220,6 +233,9 @@ impl Context<'_, '_> {
     }
 
     pub fn lift(&mut self, id: AlertId, expected_version: u64, number: u32, by: String) -> Applied {
+        if register::is_enabled(self.writer.view())? {
+            return orders::lift(self, (id, expected_version), number, by);
+        }
         if let Some(done) = restrictions::lift(self, id, expected_version, number, &by)? {
             return Ok(done);
         }
@@ -274,12 +290,15 @@ impl Context<'_, '_> {
         let mut stored = loaded.stored.clone();
         stored.replace_section(sections::CORE, Some(&core.encode_to_vec()))?;
         let mut alert = stored.to_alert()?;
-        if transition(loaded.state(), Step::Update) == Ok(Next::Settle) {
+        let is_draft = transition(loaded.state(), Step::Update) != Ok(Next::Settle);
+        if !is_draft {
             approval::check(self, Some(&loaded.alert), &alert)?;
         }
-        let inherited = Inherited::apply(self, id, Some(&loaded), &mut alert)?;
+        let this = (id, Some((&loaded, &loaded.alert)));
+        let mut decided = Decided::apply(self, this, (&mut alert, &mut stored.alert), Author::Bureau, is_draft)?;
+        decided.restrict(self, id, Some(&loaded), &mut alert)?;
         self.move_source(id, &loaded.alert, &pb::Alert { core: Some(core), ..Default::default() })?;
-        inherited.note(self.writer, id)?;
+        decided.note(self, id)?;
         approval::cancel_drafts(self, id)?;
         self.settle_again(id, &loaded, stored.alert, alert, "transfer-owner")
     }

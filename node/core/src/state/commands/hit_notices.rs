@@ -184,7 +184,15 @@ impl Case {
         let Some(seen) = read_version(view, hits::hit_subject(&hit.alert_id), hit.version_seen)? else {
             return Ok(None);
         };
-        Ok(Some(Self { id, hit, seen: Loaded::new(view, seen)? }))
+        let mut seen = Loaded::new(view, seen)?;
+        // A search finds a scheduled version from its start.
+        if seen.state() == pb::AlertState::Scheduled
+            && crate::state::register::migration::is_newer(view, &seen.stored.header)?
+        {
+            (seen.stored.header.state, seen.label.state) =
+                (pb::AlertState::Active.into(), pb::AlertState::Active.into());
+        }
+        Ok(Some(Self { id, hit, seen }))
     }
 
     fn all(view: &dyn View, alert: AlertId) -> Result<Vec<Self>, ViewError> {

@@ -75,6 +75,7 @@ struct Seen {
 }
 
 fn open(step: &mut Context<'_, '_>, id: AlertId, hit: pb::Hit) -> Applied<Seen> {
+    step.start_overdue(hit_subject(&hit.alert_id))?;
     let (alert, loaded) = load_alert_of(step, &hit)?;
     let Some(seen) = alerts::read_version(step.writer.view(), alert, hit.version_seen)? else {
         return Err(invalid("hit.version_seen", "the alert has no such version"));

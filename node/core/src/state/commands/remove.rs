@@ -10,7 +10,7 @@ use super::{
 };
 use crate::{
     alert::{
-        AlertId,
+        AlertId, Moment,
         lifecycle::{Step, tombstone, transition},
         retention,
         time::{field_ms, from_ms},
@@ -22,14 +22,16 @@ use crate::{
         },
         approval,
         command::Outcome,
-        context::{Applied, Context},
+        context::{Applied, Context, invalid},
         decisions::blocks,
         erasures::{Erasure, note_labels},
         exchange::{erasure, mirror, record},
         family::{Due, Family, Hanging, sys},
         level::{DUE_FIRST_LEVEL, read_command_level},
+        register::{self, ends},
         restrictions,
         runs::{notes::Notes, undo::has_victims},
+        writer::RunKind,
     },
 };
 
@@ -39,6 +41,16 @@ impl Context<'_, '_> {
         record::check_change(self, Some(&loaded.alert), None)?;
         mirror::check_change(self, &loaded.alert, None)?;
         self.check_change_limit()?;
+        if register::is_enabled(self.writer.view())? {
+            register::migration::catch_up(self, id)?;
+            let is_unlisted = self.writer.run.is_some() && reason == ends::UNLISTED;
+            if is_unlisted && self.writer.run == Some(RunKind::Sync) && register::digest(&loaded.alert).is_none() {
+                return Err(invalid("alert_id", "no sync has written this alert, so a sync does not cancel it"));
+            }
+            if !is_unlisted && self.caller.is_some() && transition(loaded.state(), Step::Restrict).is_ok() {
+                ends::note_cancellation(self, (id, &loaded.alert), reason)?;
+            }
+        }
         let version = self.end(id, loaded, pb::AlertState::Deleted, reason, by, "cancel")?;
         Ok(self.done(id, version, pb::AlertState::Deleted as i32, Outcome::Changed))
     }
@@ -150,6 +162,9 @@ impl Context<'_, '_> {
         let remnants = Remnant::collect(self, id, &loaded)?;
         let remains = erasure::prepare(self, (id, &loaded), ground, by)?;
         restrictions::migration::register_early(self, id)?;
+        if register::is_enabled(self.writer.view())? {
+            ends::note_erasure(self, (id, &loaded), ground, by)?;
+        }
         note_labels(self.writer, id, loaded.stored.header.label)?;
         alerts::erase(self.writer, self.rules, id, &loaded)?;
         restrictions::note_erasure(self, (id, &loaded), ground, by)?;
@@ -185,6 +200,17 @@ impl Context<'_, '_> {
         Ok(!ended.is_empty())
     }
 
+    /// Starts a scheduled alert whose start is waiting in a backlog.
+    pub fn start_overdue(&mut self, id: AlertId) -> Applied<()> {
+        if register::is_enabled(self.writer.view())?
+            && let Some(loaded) = alerts::load(self.writer, id)?
+            && Moment::of(&self.writer.meta).has_started(&loaded.stored)?
+        {
+            self.fall_due(Due::Activate, id)?;
+        }
+        Ok(())
+    }
+
     /// One item whose time has come.
     pub fn fall_due(&mut self, due: Due, id: AlertId) -> Applied<()> {
         if due == Due::PurgeHit {
@@ -197,6 +223,7 @@ impl Context<'_, '_> {
         if due == Due::PurgeHistory {
             restrictions::migration::register_early(self, id)?;
             restrictions::forget_subject(self.writer, id)?;
+            ends::forget_subject(self, id)?;
         }
         let Some(loaded) = alerts::load(self.writer, id)? else { return Ok(blocks::forget(self.writer, id)?) };
         match due {

@@ -18,6 +18,7 @@ use crate::{
         context::{Applied, Context, invalid, undecodable},
         exchange::lineage::came_from_feed,
         read_version,
+        register::ends,
     },
 };
 
@@ -25,9 +26,14 @@ use crate::{
 pub const REVERT: &str = "revert";
 
 impl Context<'_, '_> {
-    pub fn revert(&mut self, id: AlertId, expected_version: u64, content: Vec<u8>) -> Applied {
+    /// `revives` takes the bureau's cancellation back.
+    pub fn revert(&mut self, id: AlertId, expected_version: u64, content: Vec<u8>, revives: bool) -> Applied {
         let mut alert = pb::Alert::decode(content.as_slice()).map_err(undecodable)?;
-        let (loaded, view) = (self.load_owned(id)?, self.writer.view());
+        let loaded = self.load_owned(id)?;
+        if !revives && ends::is_decided(self, id, &loaded)? {
+            return Err(invalid("revive", "the bureau has cancelled this alert; to take that back, pass --revive"));
+        }
+        let view = self.writer.view();
         if expected_version != loaded.version() {
             return Err(Rejection::VersionConflict { current: loaded.version() }.into());
         }

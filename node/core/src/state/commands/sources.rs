@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    alert::{Caller, MissingEntry, SourceRecord, SourceSync},
+    alert::{Caller, MissingEntry, OpenSync, SourceRecord, SourceSync},
     codec,
     limits::{LIST_ITEMS_MAX, SOURCE_MAX_AGE_DEFAULT_MS, SOURCE_RECORDS_MAX},
     state::{
         Meta, SOURCE_GAPS_LEVEL, View, ViewError,
-        command::{Outcome, Rejection},
+        command::{Outcome, Rejection, SyncStep},
         context::{Applied, Context},
         family::{self, Family},
         read_command_level,
@@ -23,8 +23,10 @@ pub fn read_source_records(view: &dyn View) -> Result<Vec<SourceRecord>, ViewErr
     let Some(bytes) = view.get(Family::Rules, family::SOURCE_RECORDS)? else { return Ok(Vec::new()) };
     let (mut records, rest): (Vec<SourceRecord>, _) = codec::decode_prefix(&bytes)?;
     if !rest.is_empty() {
-        for (record, gap) in records.iter_mut().zip(codec::decode::<Vec<_>>(rest)?) {
-            (record.missing, record.gap_revision) = gap;
+        let (gaps, rest): (Vec<_>, _) = codec::decode_prefix(rest)?;
+        let mut progress = if rest.is_empty() { Vec::new() } else { codec::decode(rest)? }.into_iter();
+        for (record, gap) in records.iter_mut().zip(gaps) {
+            ((record.missing, record.gap_revision), record.progress) = (gap, progress.next().unwrap_or_default());
         }
     }
     Ok(records)
@@ -80,12 +82,46 @@ pub(crate) fn put_gap(
         if missing > 0 && !opens_first_sync {
             record.gap_revision = revision;
         }
-        for entry in entries {
-            let fits = record.missing.len() < 2 * LIST_ITEMS_MAX || record.missing.contains(entry);
-            record.missing.insert(entry.clone().filter(|_| fits));
-        }
+        add_missing(record, entries);
         if let Some(sync) = completed {
             (record.sync, record.synced_at_ms) = (SourceSync { rejected: record.sync.rejected, ..sync }, now_ms);
+        }
+    })
+}
+
+fn add_missing(record: &mut SourceRecord, entries: &BTreeSet<Option<MissingEntry>>) {
+    for entry in entries {
+        let fits = record.missing.len() < 2 * LIST_ITEMS_MAX || record.missing.contains(entry);
+        record.missing.insert(entry.clone().filter(|_| fits));
+    }
+}
+
+pub(crate) fn note_sync(
+    writer: &mut Writer<'_>,
+    caller: Option<&Caller>,
+    system: &str,
+    list_hash: u64,
+    step: &SyncStep,
+) -> Applied {
+    let (now_ms, revision) = (writer.meta.time_ms, writer.meta.revision + 1);
+    change(writer, caller, system, true, |record| match step {
+        SyncStep::Begin { pending } => {
+            // Only a whole list can show that the entries of another, interrupted one are no longer missing.
+            let open = OpenSync { list_hash, revision, pending: pending.clone() };
+            let earlier = record.progress.open.replace(open).filter(|it| it.list_hash != list_hash);
+            if let Some(OpenSync { pending, .. }) = earlier.filter(|it| !it.pending.is_empty()) {
+                if record.sync.rejected > 0 && record.missing.is_empty() {
+                    record.missing.insert(None);
+                }
+                add_missing(record, &pending);
+                record.sync.rejected = record.sync.rejected.max(1);
+            }
+        }
+        SyncStep::End { is_whole, is_delta } => {
+            let progress = &mut record.progress;
+            let own = progress.open.take_if(|it| it.list_hash == list_hash);
+            progress.listed_from = own.filter(|_| *is_whole).map_or(progress.listed_from, |it| it.revision);
+            progress.loaded_at_ms = progress.loaded_at_ms.filter(|_| !is_delta).or(Some(now_ms));
         }
     })
 }
@@ -112,6 +148,7 @@ fn change(
         max_age_ms: SOURCE_MAX_AGE_DEFAULT_MS,
         missing: BTreeSet::new(),
         gap_revision: 0,
+        progress: Default::default(),
     };
     let mut record =
         SourceRecord { system: system.into(), ..old.or_else(|| may_create.then(new)).ok_or(Rejection::NotFound)? };
@@ -195,8 +232,12 @@ fn store(writer: &mut Writer<'_>, records: &[SourceRecord], outcome: Outcome) ->
     writer.meta.revision += 1;
     writer.meta.rules_revision = writer.meta.revision;
     let mut value = codec::encode(&records);
-    if records.iter().any(|record| !record.missing.is_empty() || record.gap_revision > 0) {
+    let has_progress = records.iter().any(|record| record.progress != Default::default());
+    if has_progress || records.iter().any(|record| !record.missing.is_empty() || record.gap_revision > 0) {
         value.extend(codec::encode(&Vec::from_iter(records.iter().map(|it| (&it.missing, it.gap_revision)))));
+    }
+    if has_progress {
+        value.extend(codec::encode(&Vec::from_iter(records.iter().map(|it| &it.progress))));
     }
     writer.set(Family::Rules, family::SOURCE_RECORDS.to_vec(), (!records.is_empty()).then_some(value))?;
     Ok(writer.done_without_id(outcome))

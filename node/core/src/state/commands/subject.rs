@@ -24,6 +24,10 @@ pub(crate) fn standing_of(
     id: AlertId,
     alert: &pb::Alert,
 ) -> Result<(Standing, Vec<AlertId>), ViewError> {
+    // From feature version 6 no alert waits: the search decides among the alerts that it has found.
+    if crate::state::register::is_enabled(view)? {
+        return Ok((Standing::Fits { outranks: Vec::new() }, Vec::new()));
+    }
     let mut sharing = search::sharing_an_identifier(view, normaliser, alert)?;
     sharing.retain(|other| *other != id);
     if sharing.is_empty() || is_followed(view, rules, alert)? {

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use super::{
     additions::{IMPORTED, keep_additions, keep_lifecycle, keep_withdrawals},
     amend::{ACTIVATED, OUTRANKED},
+    revert::REVERT,
     subject,
 };
 use crate::{
@@ -22,7 +23,7 @@ use crate::{
             Draft, Loaded, {self},
         },
         approval::{self, APPROVED},
-        command::{Outcome, Rejection},
+        command::{LinePosition, Outcome, Rejection},
         context::{Applied, Context, check_length, invalid, owner_of, undecodable},
         decisions::Consequences,
         exchange::is_followed,
@@ -31,7 +32,11 @@ use crate::{
         },
         indexing::normaliser_in_force,
         read_command_level,
-        restrictions::{self, Inherited},
+        register::{
+            self, Author, Decided,
+            ends::{self, Verdict},
+        },
+        restrictions,
         runs::notes::Notes,
         view::read_ids,
     },
@@ -47,11 +52,41 @@ pub(in crate::state) struct SourceEntry {
     pub live: bool,
     /// Hash of the last line that a source without versions sent, as `Command::Import` has it; 0 = none.
     pub line_hash: u64,
+    /// The last line of each of the latest senders, newest first. Stored after the other fields, if there is any.
+    #[serde(skip)]
+    lines: [Option<LinePosition>; SENDERS_MAX],
 }
+
+const SENDERS_MAX: usize = 4;
 
 impl SourceEntry {
     pub fn live(id: AlertId, source_version: u64, line_hash: u64) -> Self {
-        Self { id, source_version, live: true, line_hash }
+        Self { id, source_version, live: true, line_hash, lines: Default::default() }
+    }
+
+    pub fn encode(&self) -> Vec<u8> {
+        let mut bytes = codec::encode(self);
+        if self.lines[0].is_some() {
+            bytes.extend(codec::encode(&self.lines));
+        }
+        bytes
+    }
+
+    pub fn decode(bytes: &[u8]) -> Result<Self, codec::CodecError> {
+        let (entry, rest) = codec::decode_prefix(bytes)?;
+        Ok(if rest.is_empty() { entry } else { Self { lines: codec::decode(rest)?, ..entry } })
+    }
+
+    /// After the line at `position` was stored.
+    pub fn after(self, position: Option<LinePosition>) -> Self {
+        let is_other = |it: &LinePosition| position.is_none_or(|new| new.sender != it.sender);
+        let mut lines = position.into_iter().chain(self.lines.into_iter().flatten().filter(is_other));
+        Self { lines: std::array::from_fn(|_| lines.next()), ..self }
+    }
+
+    /// True if this line, or a later one of its sender, was stored before.
+    fn has_had(&self, line: LinePosition) -> bool {
+        self.lines.iter().flatten().any(|it| it.sender == line.sender && it.position >= line.position)
     }
 
     /// What a source says of an alert that it told of before is newer than that. Without versions it is so when its line is
@@ -74,7 +109,8 @@ pub(in crate::state) fn read_source_entry(
     view: &dyn View,
     alert: &pb::Alert,
 ) -> Result<Option<SourceEntry>, ViewError> {
-    source_key(alert).map_or(Ok(None), |key| crate::state::exchange::read(view, Family::Sources, &key))
+    let bytes = source_key(alert).map_or(Ok(None), |key| view.get(Family::Sources, &key))?;
+    Ok(bytes.as_deref().map(SourceEntry::decode).transpose()?)
 }
 
 impl Context<'_, '_> {
@@ -87,7 +123,8 @@ impl Context<'_, '_> {
         if source.is_some_and(|entry| entry.live) {
             return Err(Rejection::DuplicateSource.into());
         }
-        self.insert(id, content, alert, as_draft, source, 0)
+        let author = Author::of(None, &alert);
+        self.insert(id, (content, alert), author, as_draft, source, Line::default())
     }
 
     pub fn update(&mut self, id: AlertId, expected_version: u64, content: Vec<u8>) -> Applied {
@@ -109,7 +146,7 @@ impl Context<'_, '_> {
         Ok((alert, content))
     }
 
-    pub fn import(&mut self, id: AlertId, content: Vec<u8>, line_hash: u64) -> Applied {
+    pub fn import(&mut self, id: AlertId, content: Vec<u8>, line_hash: u64, position: Option<LinePosition>) -> Applied {
         let alert = pb::Alert::decode(content.as_slice()).map_err(undecodable)?;
         self.check_owner_named(&alert)?;
         self.check_source_open(&alert)?;
@@ -117,13 +154,19 @@ impl Context<'_, '_> {
         let Some(entry) = key.as_ref().map_or(Ok(None), |key| self.read_entry(key))? else {
             self.check_rules()?;
             self.check_free(id)?;
-            return self.insert(id, content, alert, false, None, line_hash);
+            return self.insert(id, (content, alert), Author::List, false, None, Line { hash: line_hash, position });
         };
+        // A line that was resent or delayed must not overwrite a newer one.
+        if position.is_some_and(|it| entry.has_had(it))
+            && alerts::load(self.writer, entry.id)?.is_some_and(|it| self.check_owned(&it).is_ok())
+        {
+            return self.done_as_stored(entry.id, Outcome::Unchanged);
+        }
         let done = self.import_again(id, content, alert, line_hash, entry)?;
         if let Some(key) = key.filter(|_| line_hash != 0 && done.outcome != Outcome::Unchanged)
             && let Some(entry) = self.read_entry(&key)?
         {
-            self.writer.set(Family::Sources, key, Some(codec::encode(&SourceEntry { line_hash, ..entry })))?;
+            self.writer.set(Family::Sources, key, Some(SourceEntry { line_hash, ..entry }.after(position).encode()))?;
         }
         Ok(done)
     }
@@ -137,6 +180,28 @@ impl Context<'_, '_> {
         entry: SourceEntry,
     ) -> Applied {
         let held = alerts::load(self.writer, entry.id)?;
+        if !entry.live && register::is_enabled(self.writer.view())? {
+            let own = held.as_ref().filter(|held| owner_of(&held.alert) == owner_of(&alert));
+            let (version, is_cancelled) =
+                (source_version(&alert), own.is_some_and(|it| it.is_ended() && !has_ended_by_itself(it)));
+            let is_other_line =
+                version > entry.source_version || version == entry.source_version && line_hash != entry.line_hash;
+            let is_new_alert = match ends::judge(self, entry.id, &alert)? {
+                Verdict::HeldBack if is_cancelled && !is_other_line => false,
+                Verdict::HeldBack => return Err(ends::held_back()),
+                Verdict::OtherCase => version >= entry.source_version,
+                // It was erased or transferred before feature version 6.
+                Verdict::Undecided if own.is_none() => return Err(ends::held_back()),
+                // A sync revives an alert with a call of its own, and counts that.
+                Verdict::Undecided => is_cancelled && is_other_line && register::digest(&alert).is_none(),
+            };
+            if is_new_alert {
+                self.check_rules()?;
+                self.check_free(id)?;
+                let own = held.filter(|held| owner_of(&held.alert) == owner_of(&alert) && held.is_ended());
+                return self.insert_after(own.map(|it| (entry.id, it)), id, content, alert, Some(entry));
+            }
+        }
         // It went to another owner. What is another's is not told of, only that the reference was used.
         if held.as_ref().is_some_and(|held| owner_of(&held.alert) != owner_of(&alert)) {
             return Err(Rejection::DuplicateSource.into());
@@ -232,7 +297,7 @@ impl Context<'_, '_> {
                 .restrictions
                 .splice(..0, last.lifecycle.unwrap_or_default().restrictions);
         }
-        let done = self.insert(id, content, alert, false, source, 0)?;
+        let done = self.insert(id, (content, alert), Author::List, false, source, Line::default())?;
         consequences.note(self.writer, id)?;
         Ok(done)
     }
@@ -250,13 +315,15 @@ impl Context<'_, '_> {
     fn insert(
         &mut self,
         id: AlertId,
-        content: Vec<u8>,
-        mut alert: pb::Alert,
+        (mut content, mut alert): (Vec<u8>, pb::Alert),
+        author: Author,
         as_draft: bool,
         source: Option<SourceEntry>,
-        line_hash: u64,
+        line: Line,
     ) -> Applied {
         self.check_received(None, &alert)?;
+        source.map(|earlier| register::migration::catch_up(self, earlier.id)).transpose()?;
+        let mut decided = Decided::apply(self, (id, None), (&mut alert, &mut content), author, as_draft)?;
         if !as_draft {
             approval::check(self, None, &alert)?;
         }
@@ -270,16 +337,16 @@ impl Context<'_, '_> {
         let lifecycle = pb::Lifecycle { valid_from: Some(from_ms(starts_ms)), restrictions, ..Default::default() };
         alert.lifecycle = Some(self.with_expiry(id, &alert, lifecycle)?);
         source.map(|earlier| restrictions::migration::register_early(self, earlier.id)).transpose()?;
-        let inherited = Inherited::apply(self, id, None, &mut alert)?;
+        decided.restrict(self, id, None, &mut alert)?;
         let (state, held) = if as_draft { (pb::AlertState::Draft, Held::default()) } else { self.settle(id, &alert)? };
         match source {
-            None => self.insert_source(id, &alert, line_hash),
+            None => self.insert_source(id, &alert, line),
             Some(_) => {
                 self.put_source(id, &alert, true)?;
                 Notes::change(self.writer, id, |notes| notes.predecessor = source)?;
             }
         }
-        inherited.note(self.writer, id)?;
+        decided.note(self, id)?;
         let draft = Draft { id, content, alert, state, change: alerts::CREATE, by: self.caller.cloned() };
         alerts::store(self.writer, self.rules, None, draft)?;
         self.hold(id, held)?;
@@ -297,6 +364,14 @@ impl Context<'_, '_> {
         change: &'static str,
     ) -> Applied {
         self.check_change_limit()?;
+        let author = match change {
+            "update" => Author::of(Some(before), &alert),
+            APPROVED => Author::Bureau,
+            REVERT => Author::Revert,
+            _ => Author::List,
+        };
+        let (this, is_draft) = ((id, Some((loaded, before))), next != Next::Settle);
+        let mut decided = Decided::apply(self, this, (&mut alert, &mut content), author, is_draft)?;
         if next == Next::Settle && change != APPROVED {
             approval::check(self, Some(before).filter(|_| !loaded.is_ended()), &alert)?;
         }
@@ -304,14 +379,14 @@ impl Context<'_, '_> {
         let lifecycle = keep_lifecycle(before, &alert, next, change, self.now_ms(), self.rules.home());
         alert.lifecycle = Some(lifecycle.clone());
         alert.lifecycle = Some(self.with_expiry(id, &alert, lifecycle)?);
-        let inherited = Inherited::apply(self, id, Some(loaded), &mut alert)?;
+        decided.restrict(self, id, Some(loaded), &mut alert)?;
         let (state, held) = match next {
             Next::Settle => self.settle(id, &alert)?,
             _ => (loaded.state(), Held::default()),
         };
         self.move_source(id, before, &alert)?;
         consequences.note(self.writer, id)?;
-        inherited.note(self.writer, id)?;
+        decided.note(self, id)?;
         self.store_settled(loaded, Draft { id, content, alert, state, change, by: self.caller.cloned() }, held)
     }
 
@@ -427,14 +502,14 @@ impl Context<'_, '_> {
     }
 
     fn read_entry(&self, key: &[u8]) -> Applied<Option<SourceEntry>> {
-        Ok(self.writer.get(Family::Sources, key)?.map(|bytes| codec::decode(&bytes)).transpose()?)
+        Ok(self.writer.get(Family::Sources, key)?.as_deref().map(SourceEntry::decode).transpose()?)
     }
 
     /// Where nothing is known of the source yet.
-    pub fn insert_source(&mut self, id: AlertId, alert: &pb::Alert, line_hash: u64) {
+    pub fn insert_source(&mut self, id: AlertId, alert: &pb::Alert, line: Line) {
         if let Some(key) = source_key(alert) {
-            let entry = SourceEntry::live(id, source_version(alert), line_hash);
-            self.writer.insert(Family::Sources, key, codec::encode(&entry));
+            let entry = SourceEntry::live(id, source_version(alert), line.hash).after(line.position);
+            self.writer.insert(Family::Sources, key, entry.encode());
         }
     }
 
@@ -463,7 +538,7 @@ impl Context<'_, '_> {
         if let Some(key) = source_key(alert)
             && self.read_entry(&key)?.is_some_and(|entry| entry.id == id)
         {
-            self.writer.set(Family::Sources, key, other.map(|it| codec::encode(&it)))?;
+            self.writer.set(Family::Sources, key, other.map(|it| it.encode()))?;
         }
         Ok(())
     }
@@ -471,10 +546,10 @@ impl Context<'_, '_> {
     pub fn put_source(&mut self, id: AlertId, alert: &pb::Alert, live: bool) -> Applied<()> {
         if let Some(key) = source_key(alert) {
             let old = self.writer.get(Family::Sources, &key)?;
-            let before = old.as_deref().map(codec::decode::<SourceEntry>).transpose()?;
-            let line_hash = before.map_or(0, |entry| entry.line_hash);
-            let entry = SourceEntry { id, source_version: source_version(alert), live, line_hash };
-            self.writer.replace(Family::Sources, key, old, Some(codec::encode(&entry)));
+            let before = old.as_deref().map(SourceEntry::decode).transpose()?;
+            let (line_hash, lines) = before.map(|entry| (entry.line_hash, entry.lines)).unwrap_or_default();
+            let entry = SourceEntry { id, source_version: source_version(alert), live, line_hash, lines };
+            self.writer.replace(Family::Sources, key, old, Some(entry.encode()));
         }
         Ok(())
     }
@@ -484,6 +559,13 @@ const HAS_ENDED: &str =
     "its alert has ended here: a higher source version begins a new one, or whoever creates it anew";
 const ENDS_AT_ONCE: &str =
     "the alert would have ended already, by its decision, its parent, its period or its owner's wish";
+
+/// The import line that an alert comes from. See `Command::Import`.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Line {
+    pub hash: u64,
+    pub position: Option<LinePosition>,
+}
 
 /// Who waits for whom.
 #[derive(Debug, Default)]

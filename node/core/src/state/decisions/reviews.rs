@@ -54,6 +54,7 @@ pub(in crate::state) fn close(step: &mut Context<'_, '_>, id: AlertId, expected_
     step.writer.set(Family::Sources, key(id), None)?;
     super::blocks::index(step, id, &loaded.alert)?;
     crate::state::restrictions::confirm_subject(step.writer, id, &loaded.alert)?;
+    crate::state::register::orders::confirm_subject(step, id, &loaded.alert)?;
     step.writer.meta.revision += 1;
     step.done_as_stored(id, Outcome::Changed)
 }

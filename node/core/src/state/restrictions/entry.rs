@@ -17,11 +17,11 @@ use crate::{
 };
 
 /// A key of the index: the hash of a [`Scope`] with a reference or a subject key.
-pub(super) type IndexKey = [u8; 16];
+pub(in crate::state) type IndexKey = [u8; 16];
 
 /// A restriction reaches only the alerts of one owner in one source.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub(super) struct Scope {
+pub(in crate::state) struct Scope {
     pub party: String,
     /// Empty for a foreign owner, because the gateway bureau keeps the alerts of all its authorities.
     pub authority: String,
@@ -66,27 +66,27 @@ impl Scope {
 /// The restrictions of one alert.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Entry {
-    pub(super) scope: Scope,
+    pub(in crate::state) scope: Scope,
     /// The scopes that the alert has left while the same bureau kept it. Its subject stays restricted there.
-    pub(super) former_scopes: BTreeSet<Scope>,
-    pub(super) category: String,
+    pub(in crate::state) former_scopes: BTreeSet<Scope>,
+    pub(in crate::state) category: String,
     /// The alert has ended or was erased, so only the entry says which of its restrictions hold.
-    pub(super) has_ended: bool,
+    pub(in crate::state) has_ended: bool,
     #[serde(with = "protobuf")]
-    pub(super) restrictions: Vec<pb::Restriction>,
+    pub(in crate::state) restrictions: Vec<pb::Restriction>,
     /// Every reference that the alert has had while it was restricted.
-    pub(super) references: BTreeSet<IndexKey>,
+    pub(in crate::state) references: BTreeSet<IndexKey>,
     /// The subject that the bureau has restricted or confirmed.
-    pub(super) subjects: BTreeSet<SubjectKey>,
+    pub(in crate::state) subjects: BTreeSet<SubjectKey>,
     /// The latest subject that overlaps it. A mistaken number leaves this set with its correction.
-    pub(super) latest_subjects: BTreeSet<SubjectKey>,
+    pub(in crate::state) latest_subjects: BTreeSet<SubjectKey>,
     /// The current subject, while it awaits a review. Only a new alert inherits from it, so that correcting swapped
     /// rows restricts nobody else.
-    pub(super) doubtful_subjects: BTreeSet<SubjectKey>,
+    pub(in crate::state) doubtful_subjects: BTreeSet<SubjectKey>,
     /// The last version of the alert that got a restriction from another entry.
-    pub(super) inherited_in: Option<u64>,
+    pub(in crate::state) inherited_in: Option<u64>,
     /// It has taken over the entry of an ended alert, so it holds more than copies.
-    pub(super) is_successor: bool,
+    pub(in crate::state) is_successor: bool,
 }
 
 fn entry_key(id: AlertId) -> Vec<u8> {
@@ -98,7 +98,7 @@ fn index_key(key: &IndexKey) -> Vec<u8> {
 }
 
 /// The alerts whose entries have this key.
-pub(super) fn look_up(view: &dyn View, key: &IndexKey) -> Result<BTreeSet<AlertId>, ViewError> {
+pub(in crate::state) fn look_up(view: &dyn View, key: &IndexKey) -> Result<BTreeSet<AlertId>, ViewError> {
     Ok(read(view, Family::Sources, &index_key(key))?.unwrap_or_default())
 }
 
@@ -117,7 +117,7 @@ impl Entry {
     }
 
     /// Takes all but the subject from a version of the alert.
-    pub(super) fn follow(&mut self, alert: &pb::Alert, rules: &RuleSet) {
+    pub(in crate::state) fn follow(&mut self, alert: &pb::Alert, rules: &RuleSet) {
         let former = std::mem::replace(&mut self.scope, Scope::of(alert, rules));
         if former.authority != self.scope.authority {
             // Another bureau must not inherit this one's decisions.
@@ -132,13 +132,13 @@ impl Entry {
     }
 
     /// What stays once the alert's content is gone; `None` if it could restrict nothing.
-    pub(super) fn without_texts(self, now_ms: u64) -> Option<Self> {
+    pub(in crate::state) fn without_texts(self, now_ms: u64) -> Option<Self> {
         let (restrictions, has_keys) =
             (Vec::from_iter(self.standing(now_ms).map(terms)), !self.index_keys().is_empty());
         (has_keys && !restrictions.is_empty()).then_some(Self { restrictions, has_ended: true, ..self })
     }
 
-    pub(super) fn all_subjects(&self) -> BTreeSet<SubjectKey> {
+    pub(in crate::state) fn all_subjects(&self) -> BTreeSet<SubjectKey> {
         &self.subjects | &self.latest_subjects
     }
 
@@ -149,12 +149,12 @@ impl Entry {
         of_subjects.chain(self.references.iter().copied()).collect()
     }
 
-    pub(super) fn read(view: &dyn View, id: AlertId) -> Result<Option<Self>, ViewError> {
+    pub(in crate::state) fn read(view: &dyn View, id: AlertId) -> Result<Option<Self>, ViewError> {
         read(view, Family::Sources, &entry_key(id))
     }
 
     /// Replaces or deletes the entry of an alert, and updates the index.
-    pub(super) fn store(writer: &mut Writer<'_>, id: AlertId, entry: Option<&Self>) -> Result<(), ViewError> {
+    pub(in crate::state) fn store(writer: &mut Writer<'_>, id: AlertId, entry: Option<&Self>) -> Result<(), ViewError> {
         let stored = Self::read(writer.view(), id)?;
         let [old, new] = [stored.as_ref(), entry].map(|it| it.map(Self::index_keys).unwrap_or_default());
         for key in old.symmetric_difference(&new) {
@@ -170,18 +170,18 @@ impl Entry {
     }
 }
 
-pub(super) fn category_of(alert: &pb::Alert) -> &str {
+pub(in crate::state) fn category_of(alert: &pb::Alert) -> &str {
     alert.core.as_ref().and_then(|core| core.category.as_ref()).map_or("", |code| &code.value)
 }
 
 /// The restriction without its free texts, which can name a person or a case.
-fn terms(restriction: &pb::Restriction) -> pb::Restriction {
+pub(in crate::state) fn terms(restriction: &pb::Restriction) -> pb::Restriction {
     let (requested_by, decision, lifted_by) = Default::default();
     pb::Restriction { requested_by, decision, lifted_by, ..restriction.clone() }
 }
 
 /// True if `own` is the same decision as `other`, and lasts as long unless `may_be_lifted`.
-pub(super) fn repeats(own: &pb::Restriction, other: &pb::Restriction, may_be_lifted: bool) -> bool {
+pub(in crate::state) fn repeats(own: &pb::Restriction, other: &pb::Restriction, may_be_lifted: bool) -> bool {
     let lifted_at = if may_be_lifted { other.lifted_at } else { own.lifted_at };
     pb::Restriction { number: other.number, lifted_at, ..terms(own) } == terms(other)
 }

@@ -45,8 +45,20 @@ pub fn is_running(view: &dyn View) -> Result<bool, ViewError> {
 
 /// Registers an alert ahead of its turn, because a command depends on its entry.
 pub(in crate::state) fn register_early(step: &mut Context<'_, '_>, id: AlertId) -> Result<(), ViewError> {
-    if is_running(step.writer.view())?
-        && let Some(loaded) = alerts::load(step.writer, id)?
+    if crate::state::register::is_enabled(step.writer.view())? {
+        return crate::state::register::migration::catch_up(step, id);
+    }
+    if is_running(step.writer.view())? { register_now(step, id) } else { Ok(()) }
+}
+
+/// For the migration to feature version 6, which takes this one's place.
+pub(in crate::state) fn register_unless_swept(step: &mut Context<'_, '_>, id: AlertId) -> Result<(), ViewError> {
+    let next = step.writer.get(Family::Rules, UNREGISTERED_RESTRICTIONS)?;
+    if next.is_some_and(|next| next[..] <= id.as_bytes()[..]) { register_now(step, id) } else { Ok(()) }
+}
+
+fn register_now(step: &mut Context<'_, '_>, id: AlertId) -> Result<(), ViewError> {
+    if let Some(loaded) = alerts::load(step.writer, id)?
         && !has_passed_on(step, id, &loaded)?
     {
         register(step.writer, step.rules, id, &loaded)?;
@@ -68,7 +80,10 @@ fn has_passed_on(step: &Context<'_, '_>, id: AlertId, loaded: &alerts::Loaded) -
 
 /// Takes one step. Returns false if there is nothing to do.
 pub(in crate::state) fn advance(step: &mut Context<'_, '_>) -> Result<bool, ViewError> {
-    let Some(from) = step.writer.get(Family::Rules, UNREGISTERED_RESTRICTIONS)? else { return Ok(false) };
+    let is_replaced = crate::state::register::is_enabled(step.writer.view())?;
+    let Some(from) = step.writer.get(Family::Rules, UNREGISTERED_RESTRICTIONS)?.filter(|_| !is_replaced) else {
+        return Ok(false);
+    };
     let (mut found, mut records, mut next) = (Vec::new(), 0, None);
     scan_from(step.writer.view(), Family::Alerts, &from, |key, value| {
         if records + found.len() * HISTORY_WEIGHT >= SWEEP_RECORDS_PER_COMMAND {

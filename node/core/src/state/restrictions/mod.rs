@@ -1,24 +1,21 @@
-//! The register of restrictions, which lets a restriction outlast its alert. It needs feature version 5, and replaces
-//! the index in `decisions::blocks`, which earlier versions keep for followed alerts alone.
+//! The register of restrictions of feature version 5. From version 6, [`register`](super::register) replaces it. A
+//! cluster that holds version 5 and the replay of older logs still need it, so its behaviour must not change.
 //!
 //! Each restricted alert has one [`Entry`], indexed by hashes of its references and its subject.
 //!
 //! * `entry`: the stored form and its index
 //! * `inherit`: gives new content the restrictions of the entries that it matches
-//! * `uncovered`: finds the stored alerts that a new restriction misses
 //! * `migration`: registers the restrictions of earlier feature versions
 
-mod entry;
+pub(super) mod entry;
 mod inherit;
 pub(super) mod migration;
-mod uncovered;
 
 use entry::Scope;
 pub use entry::{Entry, scan_entries};
 pub(super) use inherit::Inherited;
 use inherit::are_held_elsewhere;
 pub use migration::is_running as is_migrating;
-pub use uncovered::{Uncovered, uncovered};
 
 use super::{
     RESTRICTIONS_LEVEL, View, ViewError,

@@ -19,7 +19,7 @@ use super::{
     feed::read_change,
     preview::{Counts, Effect},
     read_label, scan_prefix,
-    writer::Writer,
+    writer::{RunKind, Writer},
 };
 use crate::{
     alert::{AlertId, Caller},
@@ -106,10 +106,16 @@ impl Run {
 impl Command {
     /// True for the commands of an import or a sync.
     pub fn can_join_run(&self) -> bool {
-        use Command::{Cancel, Create, Extend, Import, PutSourceGap, Update};
+        use Command::{Cancel, Create, Extend, Import, NoteSync, PutSourceGap, Update};
         matches!(
             self.kind(),
-            Import { .. } | Create { .. } | Update { .. } | Cancel { .. } | Extend { .. } | PutSourceGap { .. }
+            Import { .. }
+                | Create { .. }
+                | Update { .. }
+                | Cancel { .. }
+                | Extend { .. }
+                | PutSourceGap { .. }
+                | NoteSync { .. }
         )
     }
 }
@@ -137,13 +143,15 @@ impl Recorder {
         execute: impl FnOnce(&mut Writer<'_>) -> Applied,
     ) -> Applied {
         let (run, before) = (&mut self.run, writer.meta.revision);
-        if let (Command::PutSourceGap { system, .. }, None) = (command, &run.record) {
+        if let (Command::PutSourceGap { system, .. } | Command::NoteSync { system, .. }, None) = (command, &run.record)
+        {
             run.record = Some(Earlier::read(writer.view(), &run.by, system)?);
         }
         let replaced = run.counts.overwritten + run.counts.cancelled;
         writer.is_at_limit = replaced > 0 && (1..=replaced).contains(&read_change_limit(writer.view())?);
+        writer.run = Some(if run.record.is_some() { RunKind::Sync } else { RunKind::Other });
         let done = execute(writer);
-        writer.is_at_limit = false;
+        (writer.is_at_limit, writer.run) = (false, None);
         for revision in before + 1..=writer.meta.revision {
             if let Some(Change::Alert { id, version, after: Some(label), .. }) = read_change(writer.view(), revision)? {
                 run.counts.add(&Effect::of(writer.view(), id, version)?);
@@ -152,7 +160,7 @@ impl Recorder {
                 }
             }
         }
-        if let (Command::PutSourceGap { .. }, Some(record)) = (command, &mut run.record) {
+        if let (Command::PutSourceGap { .. } | Command::NoteSync { .. }, Some(record)) = (command, &mut run.record) {
             record.note_write(&writer.meta);
         }
         done

@@ -12,6 +12,7 @@ use crate::{
         commands::{
             amend::{ACTIVATED, OUTRANKED, PARENT_EXTENDED},
             attachments, sources,
+            upsert::Line,
         },
         context::{Applied, Context, invalid},
         decisions::{Consequences, reviews},
@@ -19,7 +20,8 @@ use crate::{
         family::{Family, Hanging},
         feed::read_change,
         read_version,
-        restrictions::{self, Inherited},
+        register::{self, Author, Decided},
+        restrictions,
     },
 };
 
@@ -169,12 +171,15 @@ fn reinstate(step: &mut Context<'_, '_>, id: AlertId, loaded: &Loaded, earlier: 
     if entry.is_some_and(|entry| entry.id != id) {
         return Err(invalid("core.source", "a later alert has taken its reference"));
     }
-    if !loaded.is_ended() {
+    if !loaded.is_ended() && !register::is_enabled(step.writer.view())? {
         restrictions::check_undo(step, id, &last, &alert)?;
     }
+    let is_draft = matches!(state, pb::AlertState::Draft | pb::AlertState::PendingReview);
+    let this = (id, Some((loaded, &last)));
+    let mut decided = Decided::apply(step, this, (&mut alert, &mut content), Author::List, is_draft)?;
     let consequences = Consequences::apply(step, (id, &last), (&mut alert, &mut content), true)?;
     alert.lifecycle = Some(step.with_expiry(id, &alert, alert.lifecycle.clone().unwrap_or_default())?);
-    let inherited = Inherited::apply(step, id, Some(loaded), &mut alert)?;
+    decided.restrict(step, id, Some(loaded), &mut alert)?;
     let (state, held) = match state {
         pb::AlertState::Draft | pb::AlertState::PendingReview => (state, Default::default()),
         // It may revive an alert that the run cancelled.
@@ -184,9 +189,10 @@ fn reinstate(step: &mut Context<'_, '_>, id: AlertId, loaded: &Loaded, earlier: 
     // Neither the run's line nor a reference that it gave counts as stored any longer.
     step.forget_source(id, &last)?;
     step.forget_source(id, &alert)?;
-    step.insert_source(id, &alert, line_hash.or(entry.map(|it| it.line_hash)).unwrap_or(0));
+    let hash = line_hash.or(entry.map(|it| it.line_hash)).unwrap_or(0);
+    step.insert_source(id, &alert, Line { hash, position: None });
     consequences.note(step.writer, id)?;
-    inherited.note(step.writer, id)?;
+    decided.note(step, id)?;
     step.store_settled(loaded, Draft { id, content, alert, state, change: UNDO, by: step.caller.cloned() }, held)
         .map(drop)
 }

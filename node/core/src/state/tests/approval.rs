@@ -162,3 +162,29 @@ fn a_covered_alert_inherits_no_coercive_flag_from_another_category() {
     store.pass_review(3).unwrap();
     assert_eq!(store.lifecycle(3).restrictions, []);
 }
+
+#[test]
+fn a_coercive_action_needs_two_officers_wherever_the_rule_covers_its_usual_category() {
+    let asking = |number, action| {
+        let mut alert = person(number, "locate");
+        alert.action.get_or_insert_default().action = code("action", action);
+        alert
+    };
+    let mut store = Store::current();
+    store.run(Command::PutApprovalRule { categories: ["arrest".into()].into() }).unwrap();
+    let mut needs_two = |command| matches!(store.run(command), Err(Rejection::Invalid { message, .. }) if crate::state::approval::is_refusal(&message));
+    for (number, action, expected) in
+        [(1, "protect", false), (2, "refuse-entry", false), (3, "arrest", true), (3, "arrest-local", true)]
+    {
+        assert_eq!(needs_two(create_alert(number, &asking(number, action))), expected, "{action}");
+    }
+    let mut certified = asking(1, "protect");
+    let effect = pb::LocalEffect { action: code("action", "arrest"), ..Default::default() };
+    certified.action.as_mut().unwrap().local_effects.push(effect);
+    for alert in [asking(1, "arrest"), certified] {
+        assert!(needs_two(Command::Update { id: id(1), expected_version: 0, alert: alert.encode_to_vec() }));
+    }
+    let (kind, substitute_action) = (pb::RestrictionKind::Flagged.into(), code("action", "arrest"));
+    let restriction = pb::Restriction { kind, substitute_action, ..Default::default() }.encode_to_vec();
+    assert!(needs_two(Command::Restrict { id: id(1), expected_version: 0, restriction }));
+}

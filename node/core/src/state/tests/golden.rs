@@ -12,7 +12,8 @@ use prost::Message;
 
 use super::{Store, bureau, cancel, create, create_alert, id, person};
 use crate::state::{
-    prepared::Prepared,
+    command::{LinePosition, SyncStep},
+    prepared::Shortcut,
     sites::{SiteCommand, Unchecked},
 };
 use crate::{
@@ -137,10 +138,7 @@ fn commands() -> Vec<Command> {
             })
             .into(),
         ),
-        Prepared::around(
-            Prepared::of(&super::bearer(1, "arrest", "ZX9812345"), crate::alert::sample::rules(), Default::default()),
-            Command::Import { id, alert: vec![1, 2], line_hash: 3 },
-        ),
+        prepared(&Store::new()),
         Command::Group { commands: vec![Command::Import { id, alert: vec![1, 2], line_hash: 3 }] },
         Command::AcceptAuditGap { hash: [7; 32], acceptance: vec![1, 2] },
         Command::NameOfficer { verified_by: text("v"), officer: text("a"), name: text("b") },
@@ -152,7 +150,32 @@ fn commands() -> Vec<Command> {
                 reason: note(),
             }),
         },
+        Command::RestrictAll { id, expected_version: version, restriction: bytes(), others: vec![id], as_of: 300 },
+        Command::Revive { id, expected_version: version, alert: bytes() },
+        Command::NoteSync { system: text("a"), list_hash: 300, step: SyncStep::Begin { pending: [None].into() } },
+        Command::NoteSync {
+            system: text("a"),
+            list_hash: 300,
+            step: SyncStep::End { is_whole: true, is_delta: false },
+        },
+        Command::Ordered { position: LinePosition { sender: 300, position: 2 }, command: Command::Tick.into() },
+        prepared(&Store::with_decisions()),
     ]
+}
+
+/// In the form of the store's feature version.
+fn prepared(store: &Store) -> Command {
+    let (alert, rules) = (super::bearer(1, "arrest", "ZX9812345"), crate::alert::sample::rules());
+    let shortcut = Shortcut::of(&store.view, &alert, (rules, Default::default()), true).unwrap();
+    Shortcut::around(shortcut, Command::Import { id: id(7), alert: vec![1, 2], line_hash: 3 })
+}
+
+fn write_register(lines: &mut String) {
+    let store = Store::with_decisions();
+    let records = store.view.entries(Family::Rules).filter(|(key, _)| *key == b"s" || key.starts_with(b"revision"));
+    for (key, value) in store.view.entries(Family::Sources).chain(records) {
+        writeln!(lines, "register {} {}", HEXLOWER.encode(key), shown(value)).unwrap();
+    }
 }
 
 /// One of each kind, in an order that leaves every kind of entry in the store of [`lived`].
@@ -458,6 +481,7 @@ fn golden() -> String {
     write_restrictions(&mut lines);
     write_notices_and_approvals(&mut lines);
     write_callers(&mut lines);
+    write_register(&mut lines);
     lines
 }
 

@@ -9,9 +9,10 @@ use crate::{
     search::Normaliser,
     state::{
         COMMAND_LEVEL,
-        command::{Batch, Command, Proposal},
+        command::{Batch, Command, LinePosition, Proposal},
         context::Context,
-        prepared::Prepared,
+        prepared::{self, Shortcut},
+        register,
         writer::Writer,
     },
 };
@@ -83,12 +84,19 @@ impl Dice {
 
     fn new_alert(&mut self, store: &Store, is_line: bool) -> Command {
         let (alert, id) = (self.alert(store.now_ms), id(self.below(250) as u8));
-        let prepared = Prepared::of(&alert, sample::rules(), Normaliser::default());
+        let prepared = Shortcut::of(&store.view, &alert, (sample::rules(), Normaliser::default()), is_line).unwrap();
         let command = match is_line {
             true => Command::Import { id, alert: alert.encode_to_vec(), line_hash: self.below(3) },
             false => Command::Create { id, alert: alert.encode_to_vec(), as_draft: self.one_in(8) },
         };
-        Prepared::around(prepared, command)
+        let command = Shortcut::around(prepared, command);
+        match is_line && register::is_enabled(&store.view).unwrap() {
+            true => Command::Ordered {
+                position: LinePosition { sender: self.below(6), position: self.below(9) },
+                command: command.into(),
+            },
+            false => command,
+        }
     }
 
     fn command(&mut self, store: &Store) -> Command {
@@ -117,21 +125,20 @@ impl Dice {
 }
 
 fn takes_the_shortcut(store: &Store, proposal: &Proposal) -> bool {
-    let Command::Prepared { prepared, command } = &proposal.command else { return false };
     let (rules, mut caches) = (sample::rules(), Default::default());
     let mut writer = Writer::new(&store.view, &mut caches).unwrap();
     let mut step = Context { writer: &mut writer, rules, caller: proposal.caller.as_ref(), rules_changed: false };
-    matches!(prepared.execute(&mut step, command), Ok(Some(_)))
+    matches!(prepared::execute(&mut step, &proposal.command), Ok(Some(_)))
 }
 
 #[test]
 fn prepared_and_grouped_commands_write_the_same_bytes_as_plain_ones() {
     let (mut shortcuts, mut all) = (0, 0);
-    for seed in 1..=25_u64 {
+    for seed in 1..=40_u64 {
         let mut dice = Dice(seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) | 1);
         let mut stores = [Store::new(), Store::new()];
         for store in &mut stores {
-            store.run(Command::Enable { level: COMMAND_LEVEL }).unwrap();
+            store.run(Command::Enable { level: COMMAND_LEVEL - u32::from(seed % 3 == 0) }).unwrap();
         }
         let [fast, plain] = &mut stores;
         for step in 0..120 {

@@ -1,4 +1,4 @@
-//! A restriction outlasts its alert.
+//! The restrictions of feature version 5, which outlast their alerts. `register` has those of later versions.
 
 use std::collections::BTreeSet;
 
@@ -9,14 +9,14 @@ use super::{
     runs::{erase, undo},
     *,
 };
-use crate::alert::lifecycle::covers;
 use crate::state::{
     Erasure, ViewError,
     approval::read_rule,
     command::Rejection,
     exchange::{ExchangeCommand, Incoming},
     full_hash, next_due_ms, read_command_level, read_version,
-    restrictions::{has_inherited, scan_entries, uncovered},
+    register::stored_in_reach,
+    restrictions::{has_inherited, scan_entries},
 };
 
 const NAMES: [&str; 4] = ["Harrowgill", "Sampleton", "Oxenbourne", "Quillfeather"];
@@ -64,15 +64,14 @@ impl Store {
         is_restricted
     }
 
-    fn uncovered(&self, by: &str, number: u8, kind: pb::RestrictionKind) -> Vec<u8> {
+    pub(super) fn in_reach(&self, by: &str, number: u8, restriction: &pb::Restriction) -> Vec<u8> {
         let rules = crate::state::read_rules(&self.view).unwrap().unwrap();
         let viewer = crate::alert::Viewer::of_authority(bureau(by), None, &rules);
-        let restriction = pb::Restriction { kind: kind.into(), ..Default::default() };
-        let found = uncovered(&self.view, (&rules, Default::default()), &viewer, id(number), &restriction, self.now_ms);
+        let found = stored_in_reach(&self.view, (&rules, Default::default()), &viewer, id(number), restriction);
         found.unwrap().iter().map(|it| it.id.as_bytes()[0]).collect()
     }
 
-    fn pass_days(&mut self, days: u64) {
+    pub(super) fn pass_days(&mut self, days: u64) {
         self.now_ms += days * DAY_MS;
         while self.due() == Outcome::Changed {}
     }
@@ -177,36 +176,7 @@ fn a_restore_from_before_the_upgrade_takes_the_feature_version_only_if_it_is_nee
 }
 
 #[test]
-fn only_a_restriction_that_is_as_wide_and_as_long_covers_another_alert() {
-    let day = |days| Some(from_ms(START_MS + days * DAY_MS));
-    let block = || pb::Restriction { kind: pb::RestrictionKind::Blocked.into(), ..Default::default() };
-    let flag = |action| pb::Restriction {
-        kind: pb::RestrictionKind::Flagged.into(),
-        substitute_action: code("action", action),
-        ..block()
-    };
-    let suspend = |places| pb::Restriction {
-        kind: pb::RestrictionKind::Suspended.into(),
-        territories: sample::parties(places),
-        ..block()
-    };
-    for (own, new, expected) in [
-        (pb::Restriction { until: day(9), ..block() }, block(), false),
-        (pb::Restriction { until: day(9), ..block() }, pb::Restriction { until: day(8), ..block() }, true),
-        (pb::Restriction { from: day(9), ..block() }, block(), false),
-        (pb::Restriction { from: day(0), ..block() }, block(), true),
-        (flag("locate"), flag("locate"), true),
-        (flag("locate"), flag("protect"), false),
-        (suspend(&["FR", "DE"]), suspend(&["FR"]), true),
-        (suspend(&["FR"]), suspend(&[]), false),
-    ] {
-        assert_eq!(covers(&own, &new, START_MS + DAY_MS), expected, "{own:?} and {new:?}");
-    }
-}
-
-#[test]
-fn every_stored_alert_on_the_subject_that_lacks_the_restriction_is_found() {
-    use pb::RestrictionKind::{Blocked, Flagged, Suspended};
+fn every_stored_alert_in_the_reach_of_a_restriction_is_found() {
     let mut store = Store::following(5);
     let by_name = |number, change: &dyn Fn(&mut pb::Alert)| {
         let mut alert = listed(number, 1, 1);
@@ -237,18 +207,11 @@ fn every_stored_alert_on_the_subject_that_lacks_the_restriction_is_found() {
     store.run(create_draft(8, &by_name(8, &|_| {}))).unwrap();
     [cancel(7), cancel(1)].into_iter().for_each(|it| _ = store.run(it).unwrap());
     assert_ne!(store.state(4), pb::AlertState::Active);
-    assert_eq!([Blocked, Flagged].map(|it| store.uncovered("nca", 1, it)), [vec![2, 3, 4, 5], vec![2, 3, 4]]);
-    assert_eq!(store.uncovered("met", 1, Blocked), [0; 0]);
-
-    for (number, kind) in [(2, Blocked), (3, Suspended), (4, Flagged)] {
-        store.run(restrict(number, kind)).unwrap();
-    }
-    assert_eq!(
-        [Blocked, Suspended, Flagged].map(|it| store.uncovered("nca", 1, it)),
-        [vec![3, 4, 5], vec![4, 5], vec![]]
-    );
-    store.lift_block(2);
-    assert_eq!(store.uncovered("nca", 1, Flagged), [2]);
+    let [of_category, of_person] =
+        [false, true].map(|whole_person| pb::Restriction { whole_person, ..Default::default() });
+    assert_eq!(store.in_reach("nca", 1, &of_category), [2, 3, 4, 6]);
+    assert_eq!(store.in_reach("nca", 1, &of_person), [2, 3, 4, 5, 6]);
+    assert_eq!(store.in_reach("met", 1, &of_person), [0; 0]);
 }
 
 #[test]
@@ -540,7 +503,7 @@ proptest! {
                     let content = read_version(&store.view, id(target), with_content).unwrap().unwrap();
                     let order = Orders(Orders::keys(content.to_alert().unwrap()).into());
                     // A restriction leaves the stored alerts to the bureau, and names those on its subject.
-                    let named = store.uncovered("nca", target, pb::RestrictionKind::Blocked);
+                    let named = store.in_reach("nca", target, &Default::default());
                     named.into_iter().for_each(|it| store.put_block(it));
                     let subject = Orders([Orders::keys(content.to_alert().unwrap())[1].clone()].into());
                     assert!(subject.covered(&store, &alerts).into_iter().all(|it| store.is_blocked(it)));

@@ -24,6 +24,10 @@ impl Command {
             Self::Audited { command, .. } | Self::InRun { command, .. } | Self::Prepared { command, .. } => {
                 command.access()
             }
+            Self::Ordered { command, .. } | Self::PreparedWithKeys { command, .. } => command.access(),
+            Self::RestrictAll { .. } => MayWithdraw("restrict"),
+            Self::Revive { .. } => MayWithdraw("revert"),
+            Self::NoteSync { .. } => Keeps("record source"),
             Self::Group { .. } => MayWithdraw("import line"),
             Self::Exchange(command) => command.access(),
             Self::Site(command) => match **command {

@@ -106,7 +106,7 @@ impl Withdrawal {
                 let next = transition(loaded.state(), lifecycle::Step::Update)?;
                 step.replace(*id, (&loaded, &loaded.alert), next, content.clone(), alert, "update").map(drop)
             }
-            Step::Restrict(id, restriction) => step.restrict(*id, 0, &restriction.encode_to_vec()).map(drop),
+            Step::Restrict(id, restriction) => step.restrict(*id, 0, &restriction.encode_to_vec(), None).map(drop),
             Step::Cancel { id, reason, by } => {
                 let label = step.load_owned(*id)?.label;
                 // A sync gives this reason. Its other changes are dropped, so the source equals neither list.

@@ -1,0 +1,159 @@
+//! The bureau's cancellations, erasures and transfers. Each holds back the list entry of its alert.
+
+use super::{
+    entry::{self, End, EndKind, Entry},
+    form::{Form, Owner},
+    is_enabled, migration,
+};
+use crate::{
+    alert::{AlertId, retention::history_until},
+    pb,
+    search::subject_keys::hash,
+    state::{
+        ViewError,
+        alerts::Loaded,
+        context::{Applied, Context, Refusal, invalid},
+        exchange::{erasure::is_purge, lineage::came_from_feed},
+        family::{self, Due, Family},
+    },
+};
+
+const HELD_BACK: &str = "the bureau has cancelled, erased or transferred the alert of this entry, so no list brings it \
+    back; to issue it again, put it as a new alert, without any 'sync:' keyword";
+
+/// The reason with which a run cancels an alert that its list no longer has.
+pub(in crate::state) const UNLISTED: &str = "withdrawn";
+
+/// True for the text of a `Rejection::Invalid` that holds an entry back.
+pub fn is_refusal(message: &str) -> bool {
+    message == HELD_BACK
+}
+
+pub(in crate::state) fn held_back() -> Refusal {
+    invalid("core.source", HELD_BACK)
+}
+
+/// Rejects a list's content if one of `others` has ended its entry, and notes there that the list still has it.
+pub(super) fn hold_back(step: &mut Context<'_, '_>, others: &mut [(AlertId, Entry)], form: &Form) -> Applied<()> {
+    let authority = step.caller.map_or("", |it| &it.authority);
+    let mut records = step.rules.sources().iter();
+    let record = records.find(|it| it.system.eq_ignore_ascii_case(&form.source) && it.authority == authority);
+    let listed = record.map_or(0..u64::MAX, |it| it.progress.since_last_list());
+    let mut is_held_back = false;
+    for (id, entry) in others.iter_mut().filter(|it| it.1.end.is_some() && it.1.is_entry_of(form)) {
+        let is_certain = entry.has_reference_of(form) || form.has_warrant;
+        let Some(End { kind, listed: (reference, revision) }) = &mut entry.end else { continue };
+        // A person can go missing twice. So another reference is the same entry only if it replaces the earlier one.
+        if is_certain || *kind == EndKind::Erased || *reference == form.reference || listed.contains(revision) {
+            (*reference, *revision) = (form.reference, step.writer.meta.revision);
+            entry.clone().store(step.writer, *id)?;
+            is_held_back = true;
+        }
+    }
+    if is_held_back { Err(held_back()) } else { Ok(()) }
+}
+
+/// What the bureau has decided about a line whose reference leads to no alert in force.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(in crate::state) enum Verdict {
+    HeldBack,
+    /// It has ended the alert that had this reference, but the line is another case.
+    OtherCase,
+    Undecided,
+}
+
+/// `earlier` is the alert that had the reference.
+pub(in crate::state) fn judge(step: &mut Context<'_, '_>, earlier: AlertId, alert: &pb::Alert) -> Applied<Verdict> {
+    migration::catch_up(step, earlier)?;
+    let form = Form::of(alert, step.rules);
+    let mut others = entry::find(step.writer.view(), form.keys(&Owner::of(alert, step.rules)))?;
+    let has_ended = |it: &Entry| it.end.is_some() && form.reference.is_some_and(|own| it.references.contains(&own));
+    match hold_back(step, &mut others, &form) {
+        Err(Refusal::Rejected(_)) => Ok(Verdict::HeldBack),
+        other => other
+            .map(|()| if others.iter().any(|it| has_ended(&it.1)) { Verdict::OtherCase } else { Verdict::Undecided }),
+    }
+}
+
+/// True if the bureau has cancelled this alert.
+pub(in crate::state) fn is_decided(
+    step: &mut Context<'_, '_>,
+    id: AlertId,
+    loaded: &Loaded,
+) -> Result<bool, ViewError> {
+    if !is_enabled(step.writer.view())? || !loaded.is_ended() {
+        return Ok(false);
+    }
+    migration::catch_up(step, id)?;
+    Ok(Entry::read(step.writer.view(), id)?.is_some_and(|it| it.end.is_some()))
+}
+
+fn end(entry: &mut Entry, kind: EndKind, revision: u64) {
+    // No list has an alert without a reference.
+    if entry.latest.reference.is_some() {
+        entry.end = Some(End { kind, listed: (entry.latest.reference, revision) });
+    }
+}
+
+/// For an alert with the last content `last`, which the bureau has cancelled.
+pub(in crate::state) fn note_cancellation(
+    step: &mut Context<'_, '_>,
+    (id, last): (AlertId, &pb::Alert),
+    reason: &str,
+) -> Result<(), ViewError> {
+    let mut entry = Entry::read(step.writer.view(), id)?.unwrap_or_else(|| Entry::new(last, step.rules));
+    let kind = if ["error", "duplicate"].contains(&reason) { EndKind::Discarded } else { EndKind::Closed };
+    end(&mut entry, kind, step.writer.meta.revision);
+    entry.store(step.writer, id)
+}
+
+/// Keeps the former owner's side of a transfer under an id of its own. The other decisions move with the alert.
+pub(super) fn note_transfer(step: &mut Context<'_, '_>, id: AlertId, former: Entry) -> Result<(), ViewError> {
+    let Entry { owner, latest, references, .. } = former;
+    let (id, mut entry) =
+        (AlertId::from_bytes(owner.key(&hash(id))), Entry { owner, latest, references, ..Entry::default() });
+    end(&mut entry, EndKind::Closed, step.writer.meta.revision);
+    let until_ms = history_until(&pb::Alert::default(), step.rules, step.now_ms());
+    keep_until(step, id, entry, until_ms)
+}
+
+/// Stores an entry that has no alert. It loses the hashes of its subject at `until_ms`.
+fn keep_until(step: &mut Context<'_, '_>, id: AlertId, entry: Entry, until_ms: u64) -> Result<(), ViewError> {
+    entry.store(step.writer, id)?;
+    if Entry::read(step.writer.view(), id)?.is_some() {
+        step.writer.set(Family::Expiry, family::due(until_ms, Due::PurgeHistory, id), Some(Vec::new()))?;
+    }
+    Ok(())
+}
+
+/// For an alert that is about to be erased. The hashes of its subject stay for one history period, unless its source
+/// is purged.
+pub(in crate::state) fn note_erasure(
+    step: &mut Context<'_, '_>,
+    (id, loaded): (AlertId, &Loaded),
+    ground: &str,
+    by: &str,
+) -> Result<(), ViewError> {
+    if is_purge(ground, by) {
+        return forget_subject(step, id);
+    }
+    migration::catch_up(step, id)?;
+    let last = loaded.last_content(step.writer.view(), id)?;
+    let entry = Entry::read(step.writer.view(), id)?.or_else(|| last.as_ref().map(|it| Entry::new(it, step.rules)));
+    let Some(mut entry) = entry else { return Ok(()) };
+    entry.forget_texts();
+    // The owner of a followed alert decides whether it returns.
+    if !last.map_or(Ok(false), |it| came_from_feed(step.writer.view(), id, &it))? {
+        end(&mut entry, EndKind::Erased, step.writer.meta.revision);
+    }
+    keep_until(step, id, entry, history_until(&loaded.alert, step.rules, step.now_ms()))
+}
+
+/// For the end of an alert's history period. Its decisions stay with the hashes of its references.
+pub(in crate::state) fn forget_subject(step: &mut Context<'_, '_>, id: AlertId) -> Result<(), ViewError> {
+    migration::catch_up(step, id)?;
+    let Some(mut entry) = Entry::read(step.writer.view(), id)? else { return Ok(()) };
+    entry.forget_texts();
+    entry.forget_subjects();
+    entry.store(step.writer, id)
+}
