@@ -17,11 +17,11 @@ use super::guard::{
 use crate::{
     maintenance::{s3_options, signing_key},
     net::Transport,
-    seam::Host,
+    seam::{Host, RealFiles},
     server::{data_directories, raft_options, rocks_engines},
     storage::{
         Stopped, Storage,
-        backup::{Choices, Dropped, LogSegment, entry_checksum},
+        backup::{Choices, Epoch, Later, LogSegment, entry_checksum},
         recover::{self, Survey},
         state::StateStore,
     },
@@ -35,12 +35,11 @@ const STORE_TIMEOUT: Duration = Duration::from_secs(10);
 pub struct Overrides {
     #[command(flatten)]
     members: Members,
-    /// Recover although the backup store has later writes than this node. They are lost, including their erasures
-    /// and withdrawals of access.
+    /// Recover although the backup store has later writes than this node. They are lost, including their erasures,
+    /// cancellations and restrictions.
     #[arg(long)]
     ignore_store: bool,
-    /// A file with the backup store's age secret key. Later writes in the store are then dropped, but their erasures and
-    /// withdrawals of access stay in force. May be repeated.
+    /// A file with the backup store's age secret key. Later writes in the store then take effect. May be repeated.
     #[arg(long, value_name = "FILE", conflicts_with = "ignore_store")]
     identity: Vec<PathBuf>,
     #[command(flatten)]
@@ -76,9 +75,10 @@ pub fn recover_with(config: &NodeConfig, confirmed: bool, overrides: &Overrides)
         }
         let later = match &overrides.identity[..] {
             [] => None,
-            identity => Some(read_later_log(config, identity, &survey).await?),
+            identity => Some(read_later_log(config, identity, &stopped, &survey).await?),
         };
-        let foreseen = later.as_ref().map(|it| it.against(&stopped.state()?, &overrides.choices)).transpose()?;
+        let foreseen = later.as_ref().map(|it| it.against(&stopped.state()?, &overrides.choices, true)).transpose()?;
+        foreseen.iter().try_for_each(Later::check_names)?;
         eprintln!(
             "{}{}",
             consequences(config, &survey),
@@ -89,16 +89,16 @@ pub fn recover_with(config: &NodeConfig, confirmed: bool, overrides: &Overrides)
         }
         drop(stopped);
         let storage = Storage::open(&host, &engines, &directories).map_err(unusable)?;
-        let mut dropped = Dropped::default();
-        let keep_withdrawals = |state: &StateStore| {
-            let Some(later) = later else { return Ok(()) };
-            dropped = later.against(state, &overrides.choices)?;
-            dropped.left_behind.store(state, host.clock.wall_ms())?;
-            dropped.store(state)
+        let mut report = String::new();
+        let repeat = |state: &StateStore| {
+            let Some(log) = later else { return Ok(()) };
+            let later = log.against(state, &overrides.choices, false)?;
+            report = later.report();
+            later.left_behind.store(state, host.clock.wall_ms())?;
+            later.erase(state)
         };
-        let recover = async {
-            Ok(recover::recover_and(&host, &storage, &survey, raft_options(config).node, keep_withdrawals).await?)
-        };
+        let recover =
+            async { Ok(recover::recover_and(&host, &storage, &survey, raft_options(config).node, repeat).await?) };
         let detail = format!("from log index {} of epoch {}", survey.last_index, survey.epoch);
         let recovered = super::record::recorded(config, "recover", detail, recover).await;
         let alerts = storage.state.read()?.meta().alerts();
@@ -108,11 +108,10 @@ pub fn recover_with(config: &NodeConfig, confirmed: bool, overrides: &Overrides)
         closed?;
         Ok(format!(
             "cluster '{}' recovered in epoch {epoch} with {alerts} alerts; start node '{}', then add new nodes with \
-             'alertctl cluster add', unless they rejoin\n{}{}",
+             'alertctl cluster add', unless they rejoin\n{}{report}",
             config.node.cluster_id,
             config.node.name,
             guard::loss_advice(loss),
-            dropped.report()
         ))
     })
 }
@@ -134,8 +133,7 @@ async fn check_store(config: &NodeConfig, location: &str, node: &Stopped, survey
         anyhow::ensure!(
             !is_ahead,
             "{location} has log entries that this node lacks, up to {}: recover another node, restore instead \
-             (docs/backup.md#restore), pass --identity to keep only their erasures and withdrawals of access, or pass \
-             --ignore-store to lose them; nothing changed",
+             (docs/backup.md#restore), pass --identity to repeat them, or pass --ignore-store to lose them; nothing changed",
             iso_text(position.written_ms)
         );
     }
@@ -145,22 +143,27 @@ async fn check_store(config: &NodeConfig, location: &str, node: &Stopped, survey
 /// The store's entries that the survivor may lack.
 struct LaterLog {
     /// For each epoch: the first index to read, and the segments.
-    epochs: Vec<(u64, Vec<LogSegment>)>,
+    epochs: Vec<(Epoch, u64, Vec<LogSegment>)>,
     is_complete: bool,
 }
 
 impl LaterLog {
-    fn against(&self, state: &StateStore, choices: &Choices) -> io::Result<Dropped> {
-        let mut dropped = Dropped::default();
-        dropped.is_complete = self.is_complete;
-        self.epochs
-            .iter()
-            .try_for_each(|(next, segments)| dropped.add(state, *next, segments.iter().cloned().map(Ok)))?;
-        dropped.choose(choices).map(|()| dropped)
+    fn against(&self, state: &StateStore, choices: &Choices, is_dry_run: bool) -> io::Result<Later> {
+        let mut later = Later::new(choices, self.is_complete);
+        later.is_dry_run = is_dry_run;
+        for (epoch, next, segments) in &self.epochs {
+            later.add(state, *epoch, *next, segments.iter().cloned().map(Ok))?;
+        }
+        Ok(later)
     }
 }
 
-async fn read_later_log(config: &NodeConfig, identity: &[PathBuf], survey: &Survey) -> anyhow::Result<LaterLog> {
+async fn read_later_log(
+    config: &NodeConfig,
+    identity: &[PathBuf],
+    node: &Stopped,
+    survey: &Survey,
+) -> anyhow::Result<LaterLog> {
     let location =
         config.backup.store.as_ref().ok_or_else(|| anyhow!("--identity needs backup.store in the configuration"))?;
     let (store, identities) = (Store::open(location, &s3_options(&config.backup))?, Identities::read(identity)?);
@@ -169,12 +172,22 @@ async fn read_later_log(config: &NodeConfig, identity: &[PathBuf], survey: &Surv
     for (&epoch, position) in positions.range(survey.epoch..) {
         let known =
             if epoch == survey.epoch { survey.last_index - survey.unconfirmed_entries } else { position.base_index };
-        let (listed, mut segments) = (store.segments(epoch, known).await?, Vec::new());
+        let (listed, mut segments) = (store.segments(epoch, known).await?, Vec::<LogSegment>::new());
         later.is_complete &= Segment::reach(&listed, known) >= position.last_index;
         for segment in &listed {
             segments.push(alert_core::codec::decode(&store.read_segment(segment, &identities, Some(&key)).await?)?);
         }
-        later.epochs.push((known + 1, segments));
+        let (mut next, mut whose) = (known + 1, Epoch::Other);
+        if epoch == survey.epoch {
+            let log = node.log()?;
+            for segment in &segments {
+                segment.skip_shared(&log, &mut next).await?;
+            }
+            // An interrupted recovery may have repeated some entries already.
+            let is_exact = next > survey.last_index && !recover::is_unfinished(&RealFiles, &node.directory);
+            whose = Epoch::Own { is_exact, until_ms: None };
+        }
+        later.epochs.push((whose, next, segments));
     }
     Ok(later)
 }

@@ -30,11 +30,11 @@ pub struct Options {
     /// A file with the age secret key of an encrypted backup; --from then names a store. May be repeated.
     #[arg(long, value_name = "FILE")]
     pub identity: Vec<PathBuf>,
-    /// The id of the backup in the store; default: the newest. Without --until, no log is replayed after it.
+    /// The id of the backup in the store; default: the newest. Without --until, alerts get its content.
     #[arg(long, value_name = "ID", requires = "identity")]
     pub backup: Option<String>,
-    /// Replay the log up to this time, such as 2026-08-04T09:30:00Z, or to its 'end'. Later erasures and
-    /// withdrawals of access still apply.
+    /// Return the content of alerts to this time, such as 2026-08-04T09:30:00Z, or replay the log to its 'end'. All
+    /// other later changes still apply.
     #[arg(long, value_name = "TIME", requires = "identity")]
     pub until: Option<Until>,
     /// Which backups to trust.

@@ -1,4 +1,4 @@
-//! Members and audit anchors from the time that a restore or recovery drops. The audit logs of that time still count.
+//! Members and audit anchors from the time after the exact replay of a restore or recovery. The audit logs of that time still count.
 
 use std::{collections::BTreeMap, io};
 

@@ -1,6 +1,5 @@
 //! The single function that decides visibility. Search, get, list, history, feed and export all call it.
 
-mod covering;
 pub(super) mod missing;
 mod narrowing;
 mod obstacle;
@@ -45,6 +44,13 @@ pub struct Agreement {
 }
 
 impl Agreement {
+    /// True if it has every field and purpose of `other`.
+    pub(crate) fn has_fields_of(&self, other: &Self) -> bool {
+        self.candidate_fields.is_superset(&other.candidate_fields)
+            && self.record_fields.is_superset(&other.record_fields)
+            && self.purposes.is_superset(&other.purposes)
+    }
+
     /// From the stored agreement. Unset owners mean the home party's alerts only (the third-party rule).
     pub fn new(agreement: &pb::Agreement) -> Self {
         let values = |codes: &[pb::Code]| codes.iter().map(|code| code.value.clone()).collect();

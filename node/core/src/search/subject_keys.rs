@@ -57,11 +57,6 @@ impl SubjectKeys {
             || !self.identifying.is_empty() && self.parts().all(|it| other.identifying.contains(it))
     }
 
-    /// True if both are identified, and by nothing in common.
-    pub fn contradicts(&self, other: &Self) -> bool {
-        self.identifying.len().min(other.identifying.len()) > 1 && self.identifying.is_disjoint(&other.identifying)
-    }
-
     pub fn of(alert: &pb::Alert) -> Self {
         Self::spelt(alert, |word| &word.original)
     }

@@ -40,9 +40,13 @@ pub mod preview;
 mod purposes;
 mod quota;
 pub mod register;
+#[doc(hidden)]
+pub mod repeat;
 mod requests;
 mod restrictions;
 mod revocations;
+#[doc(hidden)]
+pub mod rewind;
 mod rules;
 pub mod runs;
 mod sharing;
@@ -55,7 +59,6 @@ mod tests;
 mod view;
 #[doc(hidden)]
 pub mod warnings;
-pub mod withdrawals;
 mod writer;
 
 pub use alerts::read_version;

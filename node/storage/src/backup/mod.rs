@@ -4,7 +4,7 @@
 //! * [`Export`]: reads a checkpoint of the running node in pieces, for an encrypted backup
 //! * [`restore()`]: creates the data directories of a cluster's first node from a backup
 //! * [`LogSegment`], [`Replay`]: log entries that are shipped after a backup, and applied by a restore
-//! * `dropped`: the erasures and withdrawals of access in the entries that are not applied
+//! * `later`: repeats the entries after the exact replay, and returns the content of alerts to an earlier time
 //! * [`salvage()`]: a checkpoint with everything that a stopped node holds
 //! * `renew`: rebuilds the index of a backup from an older release
 //! * [`ErasureList`]: the erasures that a restore must apply again
@@ -23,10 +23,10 @@
 //! and in a later term. It also has a new epoch, because revisions continue from the backup and would otherwise be
 //! ambiguous.
 
-mod dropped;
 mod erasure_list;
 mod error;
 mod export;
+mod later;
 mod renew;
 mod replay;
 mod restore;
@@ -36,15 +36,15 @@ mod take;
 #[cfg(test)]
 mod tests;
 
-pub use dropped::Choices;
-#[doc(hidden)]
-pub use dropped::Dropped;
 pub use erasure_list::ErasureList;
 pub use error::BackupError;
 #[cfg(feature = "rocksdb")]
 #[doc(hidden)]
 pub use error::derived_id;
 pub use export::{Export, ExportFile, Inspection};
+pub use later::Choices;
+#[doc(hidden)]
+pub use later::{Epoch, Later};
 pub use replay::Replay;
 #[cfg(any(test, feature = "rocksdb"))]
 #[doc(hidden)]

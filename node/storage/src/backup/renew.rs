@@ -44,7 +44,7 @@ pub(super) fn change_normaliser(state: &StateStore, normaliser_version: u32) -> 
 }
 
 /// Applies a proposal without a log entry, so the state keeps its position. Returns its rejection, if any.
-pub(super) fn run(state: &StateStore, proposal: Proposal) -> Result<Option<Rejection>, StateError> {
+fn run(state: &StateStore, proposal: Proposal) -> Result<Option<Rejection>, StateError> {
     let view = state.read()?;
     let proposal = Proposal { rules_revision: view.meta().rules_revision, ..proposal };
     let batch = Batch { proposed_at_ms: view.meta().time_ms, proposals: vec![proposal] };

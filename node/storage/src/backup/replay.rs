@@ -13,7 +13,7 @@ use crate::{log::entry::proposed_at_ms, recover::next_to_apply, state::StateStor
 pub struct Replay {
     /// Files of the backup's epoch, by their first index. They may overlap. The replay ends at the first hole.
     pub segments: Vec<PathBuf>,
-    /// Files of the backup's epoch that are read only for their erasures and withdrawals of access.
+    /// Files of the backup's epoch that are repeated, after which the content of alerts returns to the backup.
     pub later_segments: Vec<PathBuf>,
     /// The same for each other epoch.
     pub other_epochs: Vec<Vec<PathBuf>>,

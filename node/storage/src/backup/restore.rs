@@ -7,12 +7,13 @@
 //!   data directories that do not exist here.
 //! * *Old tokens and cursors* belong to another epoch. The epoch comes from the clock, so no two restores share one,
 //!   even from the same backup.
-//! * *Erasures and withdrawals of access* made after the backup are applied again before any node starts.
+//! * *Later commands and erasures* are applied again before any node starts (`later`).
 //!
 //! If the backup is from an older release whose index this one cannot maintain, `renew` rebuilds the index.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
+    io,
     path::{Path, PathBuf},
     sync::Arc,
 };
@@ -21,13 +22,13 @@ use alert_audit::Members;
 use alert_core::{
     codec,
     state::{
-        Loss,
+        Loss, View,
         family::{Family, sys},
     },
 };
 use alert_runtime::seam::{FileSystem, Host};
 
-use super::{BackupError, Dropped, ErasureList, MANIFEST, Replay, STATE, renew::renew_index};
+use super::{BackupError, Epoch, ErasureList, Later, MANIFEST, Replay, STATE, renew::renew_index};
 use crate::{
     audit_disk::SeamDisk,
     checkpoint::{CheckpointError, CheckpointStore, Manifest, begin_with, check_space},
@@ -37,8 +38,9 @@ use crate::{
     log::LogStore,
     node_ids::used_node_ids,
     records::{MembershipRecord, RaftMeta},
+    recover::next_to_apply,
     set_aside::Disks,
-    state::{Release, StateError},
+    state::{Release, StateError, StateStore},
     types::{Membership, Node, NodeId, StoredMembership, log_id},
 };
 
@@ -127,6 +129,9 @@ pub async fn restore_as(
         },
         is_drill,
     };
+    let mut later = Later::new(&options.replay.choices, options.replay.is_complete);
+    later.erasures = newer.iter().flat_map(|list| list.erasures.clone()).chain(erasures).collect();
+    let erased_again = repeat_later(files, &state, &options.replay, rest, &mut later).map_err(BackupError::LaterLog)?;
     let loss = Loss { from_ms: meta.time_ms.max(options.replay.complete_ms), to_ms: fork.at_ms };
     let loss = loss.joined(&state.read()?).map_err(StateError::from)?;
     let node = Node { incarnation: directory.identity().incarnation.clone(), ..options.node.clone() };
@@ -139,25 +144,13 @@ pub async fn restore_as(
     );
     writes.extend(used_node_ids(raft.membership.membership()));
     state.apply_batch(writes, raft.clone())?;
-    renew_index(&state)?;
-    let (replay, mut dropped) = (&options.replay, Dropped::default());
-    dropped.is_complete = replay.is_complete;
-    dropped.erasures = newer.into_iter().flat_map(|list| list.erasures).chain(erasures).collect();
-    let own_epoch = [rest, &replay.later_segments].concat();
-    for (next, paths) in
-        [(fork.log_index + 1, &own_epoch)].into_iter().chain(replay.other_epochs.iter().map(|it| (0, it)))
-    {
-        let segments = paths.iter().map(|path| super::replay::read(files, path).map_err(std::io::Error::other));
-        dropped.add(&state, next, segments).map_err(BackupError::LaterLog)?;
-    }
-    dropped.choose(&replay.choices).and_then(|()| dropped.store(&state)).map_err(BackupError::LaterLog)?;
     if !is_drill {
         let was_member = |id: &NodeId| fork.former_members.iter().any(|it| it.id == *id);
-        dropped
+        later
             .left_behind
             .members
             .extend(used.into_iter().filter(|(id, _)| was_member(id) || !backup.used_nodes.contains_key(id)));
-        dropped.left_behind.store(&state, fork.at_ms).map_err(BackupError::LaterLog)?;
+        later.left_behind.store(&state, fork.at_ms).map_err(BackupError::LaterLog)?;
     }
     fork.note_doubts(&state)?;
     let alerts = state.read()?.meta().alerts();
@@ -174,8 +167,31 @@ pub async fn restore_as(
     }
     directory.claim(files)?;
     let replayed_entries = fork.log_index - manifest.last_applied.map_or(0, |id| id.index);
-    let (backup_ms, erased_again) = (backup.until_ms, meta.alerts() - alerts);
-    Ok((Restored { epoch, backup_ms, alerts, erased_again, replayed_entries, loss }, dropped.report()))
+    Ok((Restored { epoch, backup_ms: backup.until_ms, alerts, erased_again, replayed_entries, loss }, later.report()))
+}
+
+/// Applies everything after the exact replay, whose remaining segments are `rest`. Returns the number of replayed alerts
+/// that are erased now.
+fn repeat_later(
+    files: &dyn FileSystem,
+    state: &StateStore,
+    replay: &Replay,
+    rest: &[PathBuf],
+    later: &mut Later,
+) -> io::Result<u64> {
+    let (replayed, read) = (state.read()?, |path: &PathBuf| super::replay::read(files, path).map_err(io::Error::other));
+    renew_index(state)?;
+    let is_exact = state.read()?.meta() == replayed.meta();
+    let until_ms = if replay.later_segments.is_empty() { replay.until_ms } else { Some(0) };
+    let own = rest.iter().chain(&replay.later_segments).map(read);
+    later.add(state, Epoch::Own { is_exact, until_ms }, next_to_apply(state), own)?;
+    replay.other_epochs.iter().try_for_each(|paths| later.add(state, Epoch::Other, 0, paths.iter().map(read)))?;
+    later.erase(state)?;
+    later.rewind(state)?;
+    later.check_names()?;
+    BTreeSet::from_iter(later.erasures.iter().map(|it| it.id)).into_iter().try_fold(0, |count, id| {
+        Ok(count + u64::from(replayed.get(Family::Alerts, id.as_bytes()).map_err(io::Error::other)?.is_some()))
+    })
 }
 
 /// The manifest of the backup in the directory `from`.

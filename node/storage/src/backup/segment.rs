@@ -40,17 +40,27 @@ impl LogSegment {
         if entries.first().is_none_or(|first| first.log_id.index != first_index) {
             return Ok(None);
         }
-        let entries = entries.iter().map(|it| entry::encode(it, 0).0.into()).collect();
-        Ok(Some(Self {
-            first_index,
-            entries,
-            erasures: read_erasures_after(view, revision).map_err(io::Error::other)?,
-        }))
+        Ok(Some(Self::of(&entries, read_erasures_after(view, revision).map_err(io::Error::other)?)))
+    }
+
+    pub(super) fn of(entries: &[Entry], erasures: Vec<Erasure>) -> Self {
+        let first_index = entries[0].log_id.index;
+        Self { first_index, entries: entries.iter().map(|it| entry::encode(it, 0).0.into()).collect(), erasures }
     }
 
     /// The indexes of its entries.
     pub fn indexes(&self) -> RangeInclusive<u64> {
         self.first_index..=self.first_index + self.entries.len() as u64 - 1
+    }
+
+    /// Advances `index` over its entries that `log` has too.
+    #[doc(hidden)]
+    pub async fn skip_shared(&self, log: &LogStore, index: &mut u64) -> io::Result<()> {
+        for entry in self.entries().map_err(io::Error::other)? {
+            let is_next = entry.log_id.index == *index;
+            *index += u64::from(is_next && entry_checksum(log, *index).await? == Some(entry::encode(&entry, 0).1));
+        }
+        Ok(())
     }
 
     /// The bytes that are stored.

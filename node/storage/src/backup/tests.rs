@@ -12,7 +12,9 @@ use alert_core::{
 };
 use alert_runtime::seam::{Clock, FileSystem, Host, RealFiles, SystemClock};
 
-use super::{BackupError, RestoreOptions, renew::change_normaliser, restore, take, take::with_newest, take_erasures};
+use super::{
+    BackupError, LogSegment, RestoreOptions, renew::change_normaliser, restore, take, take::with_newest, take_erasures,
+};
 use crate::{
     Storage,
     checkpoint::{Manifest, copy_checked},
@@ -22,7 +24,7 @@ use crate::{
     records::tests::membership,
     state::Release,
     testing::{Bench, alert_id, create, erase, kinds, on_every_engine},
-    types::{Entry, Node, Payload, log_id},
+    types::{EncodedBatch, Entry, Node, Payload, log_id},
 };
 
 /// The new node: nodes 1 to 3 are those of the backup.
@@ -99,6 +101,42 @@ async fn a_backup_becomes_a_cluster_of_its_own_without_what_was_erased_since() {
         assert_eq!(checkpoint.manifest().state_hash, wanted.state_hash);
     })
     .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_log_after_a_hole_is_repeated_and_only_a_chosen_time_takes_content_back() {
+    // Entry 12 is missing, and entry N has the time START_MS + N.
+    const START_MS: u64 = 1_790_000_000_000;
+    for (until_ms, cancelled) in [(None, &[][..]), (Some(START_MS + 13), &[14]), (Some(START_MS + 10), &[11, 13, 14])] {
+        on_every_engine(|bench| async move {
+            let (_old, backup) = (node(&bench).await, bench.path("backup"));
+            take_from(&bench, &backup).unwrap();
+            let mut options = options(&bench, &backup, &[]);
+            options.replay.until_ms = until_ms;
+            let unknown = Entry { log_id: log_id(1, 15), payload: Payload::Normal(EncodedBatch(vec![0xff].into())) };
+            for entries in [vec![create(1, 11)], vec![create(1, 13), create(1, 14), unknown, erase(1, 16, 3)]] {
+                let path = bench.path(&entries[0].log_id.index.to_string());
+                std::fs::write(&path, LogSegment::of(&entries, Vec::new()).encode()).unwrap();
+                options.replay.segments.push(path);
+            }
+            let (_, report) =
+                super::restore_as(&bench.host, &bench.engines, &options, Release::default(), false).await.unwrap();
+            assert!(report.contains("CAUTION") && report.contains("entry 15: it cannot be decoded"), "{report}");
+            let new = Storage::open(&bench.host, &bench.engines, &new_node(&bench)).unwrap();
+            inspect::verified_fingerprint(&new.state).unwrap();
+            let view = new.state.read().unwrap();
+            let version = |number| {
+                let bytes = view.get(Family::Alerts, alert_id(number).as_bytes()).unwrap()?;
+                Some(alert_core::alert::StoredAlert::decode_header(&bytes).unwrap().version)
+            };
+            assert_eq!([3, 12].map(version), [None; 2]);
+            for number in [10, 11, 13, 14] {
+                assert_eq!(version(number), Some(1 + u64::from(cancelled.contains(&number))));
+                assert_eq!(report.contains(&alert_id(number).to_string()), cancelled.contains(&number));
+            }
+        })
+        .await;
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

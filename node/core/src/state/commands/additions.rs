@@ -13,7 +13,7 @@ use crate::{
         victim, with_section,
     },
     pb,
-    state::context::owner_of,
+    state::{context::owner_of, runs::undo::UNDO},
 };
 
 /// The change that a line of an import makes of an alert.
@@ -30,7 +30,9 @@ pub(crate) fn keep_lifecycle(
     home: &str,
 ) -> pb::Lifecycle {
     let mut lifecycle = before.lifecycle.clone().unwrap_or_default();
-    let begins_anew = category(before) != category(alert) || is_renewed_abroad(before, alert, change, home);
+    // Going back returns to an earlier period.
+    let begins_anew =
+        change != UNDO && (category(before) != category(alert) || is_renewed_abroad(before, alert, change, home));
     // A draft has no time in force yet, however long ago it was written.
     let has_begun = next == Next::Settle && field_ms(&lifecycle.valid_from).is_some_and(|start| start <= now_ms);
     if !has_begun {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    alert::{Caller, MissingEntry, OpenSync, SourceRecord, SourceSync},
+    alert::{Caller, MissingEntry, OpenSync, Role, SourceRecord, SourceSync},
     codec,
     limits::{LIST_ITEMS_MAX, SOURCE_MAX_AGE_DEFAULT_MS, SOURCE_RECORDS_MAX},
     state::{
@@ -220,6 +220,15 @@ pub(in crate::state) fn doubt_later_sync(
         put_gap(step.writer, Some(caller), system, 1, &[None].into(), None, None)?;
     }
     Ok(())
+}
+
+/// Marks an authority's source as lacking any entry until its next sync, at any feature version.
+pub(in crate::state) fn open_gap(writer: &mut Writer<'_>, system: &str, authority: String) -> Applied {
+    let keeper = Caller { country: String::new(), authority, system: String::new(), role: Role::Bureau };
+    if read_command_level(writer.view())? < SOURCE_GAPS_LEVEL {
+        return change(writer, Some(&keeper), system, false, |it| it.sync.rejected = it.sync.rejected.max(1));
+    }
+    put_gap(writer, Some(&keeper), system, 1, &[None].into(), None, None)
 }
 
 fn take(records: &mut Vec<SourceRecord>, system: &str, authority: &str) -> Option<SourceRecord> {

@@ -172,14 +172,6 @@ pub fn unconfirm_sources(base: &dyn View, caches: &mut Caches) -> Result<Vec<Wri
     Ok(writer.finish().0)
 }
 
-/// Hides the source's alerts until the follower has caught up.
-pub(in crate::state) fn suspend(writer: &mut Writer<'_>, source: &str) -> Result<(), ViewError> {
-    let Some(mut state) = read_following(writer.view(), source)? else { return Ok(()) };
-    state.progress.right = Right::Suspended;
-    state.store(writer)?;
-    received::refresh(writer).map(drop)
-}
-
 /// For a received source whose erasure begins.
 pub(in crate::state) fn note_erasure(writer: &mut Writer<'_>, source: &str) -> Result<(), ViewError> {
     let Some(mut state) = read_following(writer.view(), source)? else { return Ok(()) };

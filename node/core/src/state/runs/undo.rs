@@ -148,7 +148,7 @@ pub(in crate::state) fn undo(step: &mut Context<'_, '_>, run: AlertId, id: Alert
 }
 
 /// Cancels an alert that the run created, and frees its reference for a corrected file.
-fn remove(step: &mut Context<'_, '_>, id: AlertId, loaded: Loaded, by: &str) -> Applied<()> {
+pub(in crate::state) fn remove(step: &mut Context<'_, '_>, id: AlertId, loaded: Loaded, by: &str) -> Applied<()> {
     let last = loaded.last_content(step.writer.view(), id)?.unwrap_or_default();
     if !step.hanging_on(id, Hanging::Child)?.is_empty() {
         return Err(invalid("alert_id", "other alerts would end with it"));

@@ -134,7 +134,7 @@ fn a_draft_undoes_no_later_change_and_ends_with_its_alert() {
 }
 
 #[test]
-fn a_restore_keeps_a_stricter_rule_and_an_approved_change_that_withdraws_access() {
+fn a_restore_keeps_the_later_rule_and_an_approved_change_that_withdraws_access() {
     let mut store = Store::with_rule();
     let mut alert = listed(1, 1, 1);
     core(&mut alert).category = code("category", "discreet-check");
@@ -143,9 +143,9 @@ fn a_restore_keeps_a_stricter_rule_and_an_approved_change_that_withdraws_access(
         Command::DraftChange { id, of: super::id(1), expected_version: 1, alert: alert.encode_to_vec() },
         Command::Submit { id, expected_version: 1, by: "ann".into(), note: note() },
         Command::Approve { id, expected_version: 2, by: "bob".into(), note: note() },
-        Command::PutApprovalRule { categories: ["missing".into()].into() },
+        Command::PutApprovalRule { categories: ["arrest".into(), "missing".into()].into() },
     ];
-    store.drop_later(Some(bureau("nca")), later);
+    store.go_back_over(later);
     assert_eq!(Vec::from_iter(read_rule(&store.view).unwrap()), ["arrest", "missing"]);
     assert_eq!(store.content(1).core.unwrap().category, code("category", "discreet-check"));
 }

@@ -56,28 +56,22 @@ fn a_change_needs_the_version_that_was_previewed() {
 #[test]
 fn a_restore_readmits_no_caller_and_weakens_no_policy() {
     let mut store = Store::with_callers();
-    // The versions are those of a log with a hole, and of an epoch that began earlier.
-    // The cluster has rejected the last command.
-    let later = vec![
-        caller("new", Some("bureau"), 1),
-        policy(None, 2),
-        caller("desk", None, 9),
-        caller("desk", Some("bureau"), 9),
-    ];
-    assert_eq!(store.drop_later(None, later), ["revocations"]);
-    assert_eq!((store.callers(), store.policy_text()), (vec!["gate search".to_owned()], Some("first".into())));
+    // The versions are those of a log with a hole. The cluster has rejected the last command.
+    let later = vec![caller("new", Some("search"), 5), caller("desk", None, 9), caller("desk", Some("bureau"), 9)];
+    assert_eq!(store.repeat_after_hole(None, later), [""; 0]);
+    assert_eq!(store.callers(), ["gate search", "new search"]);
 
-    let later = vec![caller("gate", Some("search-open"), 4), policy(Some("second"), 5)];
-    assert_eq!(store.drop_later(None, later), ["mixed", "mixed"]);
-    assert_eq!((store.callers(), store.policy_text()), (vec!["gate search-open".to_owned()], Some("second".into())));
+    store.go_back_over(vec![caller("gate", Some("search-open"), 5), policy(Some("second"), 6)]);
+    assert_eq!((&store.callers()[0][..], store.policy_text()), ("gate search-open", Some("second".into())));
 
-    store.drop_epochs(None, vec![vec![caller("gate", None, 6)], vec![caller("gate", Some("search"), 6)]], &[]);
+    // Each epoch counts from the same version.
+    store.restore_before(None, vec![vec![caller("gate", None, 7)], vec![caller("new", None, 7)]], &[]);
     assert_eq!(store.callers(), [""; 0]);
 }
 
 #[test]
 fn a_state_from_before_the_upgrade_keeps_a_later_policy() {
     let mut store = Store::following(4);
-    assert_eq!(store.drop_later(None, vec![Command::Enable { level: 5 }, policy(Some("first"), 0)]), ["rules"]);
+    store.restore_before(None, vec![vec![Command::Enable { level: 5 }, policy(Some("first"), 0)]], &[]);
     assert_eq!((read_command_level(&store.view).unwrap(), store.policy_text()), (5, Some("first".into())));
 }

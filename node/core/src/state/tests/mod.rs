@@ -22,11 +22,11 @@ mod quota;
 mod random;
 mod register;
 mod requests;
+mod restore;
 mod restrictions;
 mod revert;
 mod runs;
 mod sources;
-mod withdrawals;
 
 use prost::Message;
 

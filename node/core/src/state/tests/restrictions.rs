@@ -143,18 +143,18 @@ fn a_restore_keeps_the_restriction_of_an_ended_alert() {
     let mut store = Store::following(5);
     store.run(import(1, &listed(1, 1, 1))).unwrap();
     let later = vec![cancel(1), restrict(1, pb::RestrictionKind::Blocked)];
-    assert_eq!(store.drop_later(Some(bureau("nca")), later), ["cancellations", "restrictions"]);
+    assert_eq!(store.go_back_over(later), []);
     assert!(store.holds_back(2, &listed(1, 1, 2)));
 }
 
 #[test]
-fn a_restore_from_before_the_upgrade_takes_the_feature_version_only_if_it_is_needed() {
+fn a_restore_from_before_the_upgrade_takes_the_feature_version_and_keeps_what_needs_it() {
     let (upgrade, block) = (|| Command::Enable { level: 5 }, || restrict(1, pb::RestrictionKind::Blocked));
     let rule = Command::PutApprovalRule { categories: ["missing".into()].into() };
     let erased = [Erasure { id: id(1), ground: "court".into(), by: "desk".into(), at_ms: START_MS }];
     // Blocked before, the later epochs, their erasures, the feature version, and whether the subject stays blocked.
     for (was_blocked, epochs, erasures, level, is_held) in [
-        (false, vec![vec![upgrade(), cancel(1)]], &erased[..], 4, false),
+        (false, vec![vec![upgrade(), cancel(1)]], &erased[..], 5, false),
         (false, vec![vec![block()]], &[], 4, false),
         (false, vec![vec![upgrade(), cancel(1), block()]], &[], 5, true),
         (false, vec![vec![upgrade()], vec![cancel(1), block()]], &[], 5, true),
@@ -167,7 +167,7 @@ fn a_restore_from_before_the_upgrade_takes_the_feature_version_only_if_it_is_nee
         if was_blocked {
             store.run(block()).unwrap();
         }
-        store.drop_epochs(Some(bureau("nca")), epochs, erasures);
+        store.restore_before(Some(bureau("nca")), epochs, erasures);
         store.pass_days(0);
         let reached = read_command_level(&store.view).unwrap();
         assert_eq!((reached, store.holds_back(2, &listed(2, 1, 1))), (level, is_held), "{case}");
