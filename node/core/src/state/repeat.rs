@@ -313,7 +313,10 @@ fn execute(
 }
 
 fn describe(view: &dyn View, command: &Command) -> String {
-    let name = reopenable(view, command).map(|(_, name)| format!(" {name}"));
+    let name = match command.bare() {
+        Command::Erase { id, .. } | Command::WithdrawConsent { id, .. } => Some(format!(" {id}")),
+        other => reopenable(view, other).map(|(_, name)| format!(" {name}")),
+    };
     name_of(command) + &name.unwrap_or_default()
 }
 
