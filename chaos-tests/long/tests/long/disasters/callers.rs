@@ -1,4 +1,4 @@
-//! A restore to an earlier time keeps added callers and the officer policy as closed as they were last.
+//! A restore to an earlier time keeps added callers and the officer policy as they were last.
 
 use alert_client::{ClientConfig, codes};
 
@@ -19,13 +19,13 @@ async fn a_restore_readmits_no_removed_caller_and_keeps_a_later_officer_policy()
     site.operator(&["caller", "remove", "removed", "--yes"]).shows(&["removed"]);
     site.operator(&["caller", "change", "changed", "--role", "search-open", "--yes"]).shows(&["changed"]);
     site.operator(&["officer-policy", "put", &desk.file("policy.toml", POLICY), "--yes"]).shows(&["stored"]);
-    let later = add("later").await;
+    let (later, skipped) = (add("later").await, add("skipped").await);
     site.shipped().await;
     node.kill().unwrap();
     node.wipe().unwrap();
 
-    assert_refused(site.restore(&node, &["--until", &before]), "caller:changed");
-    site.restore(&node, &["--until", &before, "--keep", "caller:changed"]).shows(&["caller:removed", "officer-policy"]);
+    site.restore(&node, &["--until", &before, "--reopen", "caller:skipped"])
+        .shows(&["caller:removed", "officer-policy"]);
     site.found_after_start(&node).await;
     let role_of = async |config: &ClientConfig| {
         let client = AlertClient::builder().config(config).build().unwrap();
@@ -34,6 +34,7 @@ async fn a_restore_readmits_no_removed_caller_and_keeps_a_later_officer_policy()
     assert_eq!(role_of(&kept).await.unwrap(), "search");
     assert_eq!(role_of(&changed).await.unwrap(), "search-open");
     assert_eq!(role_of(&removed).await.unwrap_err(), codes::CERTIFICATE);
-    assert_eq!(role_of(&later).await.unwrap_err(), codes::CERTIFICATE);
+    assert_eq!(role_of(&later).await.unwrap(), "search");
+    assert_eq!(role_of(&skipped).await.unwrap_err(), codes::CERTIFICATE);
     site.operator(&["officer-policy", "get"]).shows(&["GB/met/*"]);
 }

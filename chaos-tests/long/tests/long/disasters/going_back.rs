@@ -1,10 +1,73 @@
-//! A restore that is made on purpose: withdrawals of access, rebooted machines, token keys and drills.
+//! A restore that is made on purpose: later decisions, rebooted machines, token keys and drills.
 
 use std::net::TcpListener;
 
 use alert_harness::states;
 
 use super::*;
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_restore_to_an_earlier_time_keeps_every_later_decision_limit_and_hit() {
+    let site = Site::new(1).start_with_store().await;
+    let (node, desk) = (site.node(1), Desk::new(&site.cluster));
+    let run = |role, line: &str| {
+        let ran = desk.run(role, &Vec::from_iter(line.split(' ')));
+        assert!([0, 5].contains(&ran.code), "{ran:?}");
+        ran
+    };
+    let sync = |surnames: &[&str]| {
+        let header = "Reference,Owner country,Category,Action,Contact phone,Surname,Forenames,Date of birth\n";
+        let row = |(number, surname)| {
+            format!("L/{number},GB,locate,locate-and-report,+44 20 7946 0100,{surname},Ines,196{number}-05-17\n")
+        };
+        let file =
+            desk.file("list.csv", &(header.to_owned() + &String::from_iter(surnames.iter().enumerate().map(row))));
+        run("bureau", &format!("sync --source UK-LIST {file}"))
+    };
+    let id_of = |number: u8| {
+        let found = run("bureau", &format!("-o json get --reference L/{number}")).json();
+        found["record"]["info"]["id"].as_str().unwrap().to_owned()
+    };
+    let ask = |surname, number: u8| {
+        let (name, born) = (format!("Ines {surname}"), format!("196{number}-05-17"));
+        desk.run("search", &["-o", "json", "search", "person", &name, "--born", &born, "--read-level", "linearizable"])
+    };
+    let finds = |surname, number| ask(surname, number).data.contains("alertId");
+    let place = node.config().unwrap().node.data_centre;
+
+    sync(&["Abernault", "Birchenall"]);
+    run("policy", &format!("site max-age {place} 24h --yes"));
+    site.shipped().await;
+    let before = now().to_string();
+    site.shipped().await;
+    let later_list = ["Abernault", "Imberlow", "Pargetter"];
+    sync(&later_list);
+    let [revoked, changed, blocked] = [0, 1, 2].map(id_of);
+    run("bureau", &format!("restrict {blocked} --kind blocked --requested-by Court --decision Order-17"));
+    run("policy", &format!("site max-age {place} off --yes"));
+    run("policy", "rules limit 5 --yes");
+    let search_id = ask("Abernault", 0).json()["searchId"].as_str().unwrap().to_owned();
+    let report = "--version 1 --outcome confirmed --city Dover --contact Lane-4 --phone +441304960100";
+    run("search", &format!("hit report {revoked} {report} --search-id {search_id}"));
+    run("bureau", &format!("cancel {revoked} --reason revoked --yes"));
+    let hits = || run("search", "-o json hit list").json()["hits"].take();
+    let (reported, limit) = (hits(), run("policy", "rules limit").data);
+    site.shipped().await;
+    node.kill().unwrap();
+    node.wipe().unwrap();
+
+    let (went_back, cancelled) = (format!("content again:\n  {changed}"), format!("are cancelled:\n  {blocked}"));
+    site.restore(&node, &["--until", &before]).shows(&[&went_back, &cancelled]);
+    site.found_after_start(&node).await;
+    run("operator", "cluster accept-loss --yes");
+    assert!(finds("Birchenall", 1) && !finds("Imberlow", 1) && !finds("Abernault", 0));
+    assert!(ask("Imberlow", 1).data.contains("UK-LIST"), "the source is a gap");
+    assert!(reported.as_array().unwrap().len() == 1 && hits() == reported, "{reported}");
+    assert!(limit.contains('5') && run("policy", "rules limit").data == limit, "{limit}");
+    assert!(!run("policy", "site list").data.contains("24"));
+    sync(&later_list);
+    assert!(finds("Imberlow", 1) && !finds("Pargetter", 2));
+}
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_restore_across_a_key_rotation_reopens_only_what_is_named_and_outlasts_a_reboot() {
@@ -48,7 +111,7 @@ async fn a_restore_across_a_key_rotation_reopens_only_what_is_named_and_outlasts
     site.cluster.kill_all().unwrap();
     node.wipe().unwrap();
     fs::write(&file, &both).unwrap();
-    assert_refused(site.restore(&node, &["--until", &before, "--reopen", "typo"]), "names no later withdrawal");
+    assert_refused(site.restore(&node, &["--until", &before, "--reopen", "typo"]), "names no later change");
     let restored = site.restore(&node, &["--until", &before, "--reopen", &ids[1]]);
     assert!(
         !restored.shows(&["agreements agreement-fr", "revocations abc123", "1 x create"]).data.contains("incomplete")
@@ -68,7 +131,7 @@ async fn a_restore_across_a_key_rotation_reopens_only_what_is_named_and_outlasts
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_recovery_keeps_the_withdrawals_that_only_the_store_has() {
+async fn a_recovery_repeats_the_writes_that_only_the_store_has() {
     let site = Site::new(3).start_with_store().await;
     let (survivor, cancelled, _) = (site.node(3), site.put(1).await, site.put(2).await);
     site.cluster.wait_same_state().await.unwrap();
@@ -78,8 +141,10 @@ async fn a_recovery_keeps_the_withdrawals_that_only_the_store_has() {
     site.shipped().await;
     site.cluster.kill_all().unwrap();
     assert_refused(alertd(&survivor, &["recover", "--yes"]), "pass --identity");
-    alertd(&survivor, &["recover", "--yes", "--identity", &site.path("key")]).shows(&[&cancelled, "x create"]);
-    assert_eq!(site.found_after_start(&survivor).await, [2]);
+    let recover = ["recover", "--yes", "--identity", &site.path("key")];
+    assert_refused(alertd(&survivor, &[&recover[..], &["--reopen", "typo"]].concat()), "names no later change");
+    assert!(!alertd(&survivor, &recover).shows(&[&cancelled, "x create"]).data.contains("CHECK"));
+    assert_eq!(site.found_after_start(&survivor).await, [2, 3]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
