@@ -139,6 +139,7 @@ impl Replay<'_> {
         for search in self.searches {
             waiting.entry(search.revision).or_default().push(search);
         }
+        let mut unmatched: Vec<(&Searched, Findings)> = Vec::new();
         let mut course = Course::default();
         let mut expiries = Expiries::default();
         let mut effects_of_requests = BTreeMap::new();
@@ -203,10 +204,19 @@ impl Replay<'_> {
                     expiries.changed(&view, id, latest_ms, *at_us, findings);
                 }
             }
-            for search in waiting.remove(&meta.revision).unwrap_or_default() {
-                judge_search(&view, search, findings);
+            // Entries that change nothing still move the time, so a search may be of any entry with its revision.
+            let of_earlier_entries = std::mem::take(&mut unmatched);
+            let mut searches = waiting.remove(&meta.revision).unwrap_or_default();
+            for (search, faults) in of_earlier_entries {
+                if search.revision == meta.revision { searches.push(search) } else { findings.merge(faults) }
+            }
+            for search in searches {
+                let mut judged = Findings::default();
+                judge_search(&view, meta.time_ms, search, &mut judged);
+                if judged.violations.is_empty() { findings.merge(judged) } else { unmatched.push((search, judged)) }
             }
         }
+        unmatched.into_iter().for_each(|(_, faults)| findings.merge(faults));
         for search in waiting.into_values().flatten() {
             let what =
                 format!("a search at {} was answered from revision {}, which no log has", search.node, search.revision);

@@ -1,7 +1,7 @@
 //! Computes by brute force which alerts are visible to one caller in one state.
 
 use alert_core::{
-    alert::{Agreement, AlertId, Caller, Role, RuleSet, Sight, StoredAlert, Viewer},
+    alert::{Agreement, AlertId, Caller, Role, RuleSet, Sight, StoredAlert, Viewer, time::field_ms},
     pb,
     state::{MemoryView, View, family::Family, read_agreement, read_label},
 };
@@ -18,8 +18,8 @@ pub(super) fn viewer(caller: &Caller, agreement: Option<Agreement>) -> Viewer {
     RULES.with(|rules| Viewer::of_authority(caller.clone(), agreement, rules))
 }
 
-/// Judges what was shown against `view`, the state that it was shown from.
-pub(super) fn judge_search(view: &MemoryView, search: &Searched, findings: &mut Findings) {
+/// Judges what was shown against `view`, the state that it was shown from, at the replicated time `now_ms`.
+pub(super) fn judge_search(view: &MemoryView, now_ms: u64, search: &Searched, findings: &mut Findings) {
     findings.checked += 1;
     let role = search.caller.role;
     let agreement = search.agreement.as_ref().and_then(|id| read_agreement(view, id).ok().flatten());
@@ -42,7 +42,11 @@ pub(super) fn judge_search(view: &MemoryView, search: &Searched, findings: &mut 
             let what = format!("{} showed covert alert {id} to a {role:?}", search.node);
             findings.violation("covert alerts are hidden from unauthorised callers", search.returned_us, what);
         }
-        let seen = read_label(view, stored.header.label).is_ok_and(|label| viewer.sight(&label) != Sight::Hidden);
+        let seen = match read_label(view, stored.header.label).map_or(Sight::Hidden, |label| viewer.sight(&label)) {
+            Sight::Hidden => false,
+            Sight::Owner if matches!(search.question, Question::Record(_)) => true,
+            _ => !has_expired(&stored, now_ms),
+        };
         if seen { expected.push((id, stored.header.version)) } else { hidden.push(id) }
     }
     let mut found = search.found.clone();
@@ -60,6 +64,11 @@ pub(super) fn judge_search(view: &MemoryView, search: &Searched, findings: &mut 
         );
         findings.violation("a search returns the expected alerts", search.returned_us, what);
     }
+}
+
+fn has_expired(stored: &StoredAlert, now_ms: u64) -> bool {
+    let lifecycle = stored.to_alert().ok().and_then(|alert| alert.lifecycle).unwrap_or_default();
+    field_ms(&lifecycle.expires_at).is_some_and(|expires_ms| expires_ms <= now_ms)
 }
 
 fn is_covert(stored: &StoredAlert) -> bool {
