@@ -239,6 +239,10 @@ impl Repeat<'_> {
             | Command::DraftChange { of: id, expected_version: version @ 1.., .. } => {
                 self.fit(view, Versioned::Alert(*id), version, met)
             }
+            Command::PutCaller { name, caller: Some(_), .. } if self.has_missed_the_removal_of(name)? => {
+                self.problems.push(format!("{}: another epoch has removed it", describe(view, command)));
+                Ok(false)
+            }
             Command::PutCaller { expected_version, .. } | Command::PutOfficerPolicy { expected_version, .. } => {
                 self.fit(view, Versioned::Callers, expected_version, met)
             }
@@ -270,6 +274,11 @@ impl Repeat<'_> {
             },
             _ => Ok(true),
         }
+    }
+
+    fn has_missed_the_removal_of(&self, caller: &str) -> Result<bool, ViewError> {
+        let Some([shared, first]) = self.unknown_versions else { return Ok(false) };
+        Ok(callers::read_callers(shared)?.contains_key(caller) && !callers::read_callers(first)?.contains_key(caller))
     }
 
     /// The state may lack versions, so a higher expected version counts as the current one. A lower one is still a

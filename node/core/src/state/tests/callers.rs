@@ -65,7 +65,8 @@ fn a_restore_readmits_no_caller_and_weakens_no_policy() {
     assert_eq!((&store.callers()[0][..], store.policy_text()), ("gate search-open", Some("second".into())));
 
     // Each epoch counts from the same version.
-    store.restore_before(None, vec![vec![caller("gate", None, 7)], vec![caller("new", None, 7)]], &[]);
+    let rival = vec![caller("new", None, 7), caller("gate", Some("search"), 8)];
+    store.restore_before(None, vec![vec![caller("gate", None, 7)], rival], &[]);
     assert_eq!(store.callers(), [""; 0]);
 }
 
