@@ -2,7 +2,7 @@
 //!
 //! They are stored, so they always use the first normaliser.
 
-use std::collections::BTreeSet;
+use std::{cell::Cell, collections::BTreeSet};
 
 use prost::Message;
 use serde::Serialize;
@@ -28,10 +28,10 @@ pub(crate) fn hash(value: impl Serialize) -> SubjectKey {
 }
 
 /// One way to write a word in Latin script.
-type Spelling = fn(&Token) -> &str;
+type Spelling<'a> = &'a dyn Fn(&Token) -> &str;
 
 /// The sorted words of each name that the source gave.
-fn names(forms: &[pb::NameForm], spelling: Spelling) -> impl Iterator<Item = Vec<String>> {
+fn names(forms: &[pb::NameForm], spelling: Spelling<'_>) -> impl Iterator<Item = Vec<String>> {
     forms.iter().filter(|form| form.origin() != pb::NameOrigin::Generated).filter_map(move |form| {
         let parts = form.parts.iter().filter(|part| part.kind.as_ref().is_none_or(|kind| kind.value != "title"));
         let parts =
@@ -58,16 +58,23 @@ impl SubjectKeys {
     }
 
     pub fn of(alert: &pb::Alert) -> Self {
-        Self::spelt(alert, |word| &word.original)
+        Self::spelt(alert, &|word| &word.original)
     }
 
     /// The identifying keys, also without diacritics: MÜLLER has those of MULLER and of MUELLER.
     pub fn in_any_spelling(alert: &pb::Alert) -> BTreeSet<SubjectKey> {
-        let spellings: [Spelling; 3] = [|word| &word.original, |word| &word.base, |word| word.expanded()];
-        spellings.into_iter().flat_map(|spelling| Self::spelt(alert, spelling).identifying).collect()
+        let has_others = Cell::new(false);
+        let mut keys = Self::spelt(alert, &|word| {
+            has_others.set(has_others.get() || word.base != word.original || word.expanded() != word.original);
+            &word.original
+        })
+        .identifying;
+        let others: [Spelling<'_>; 2] = [&|word| &word.base, &|word| word.expanded()];
+        keys.extend(others.into_iter().filter(|_| has_others.get()).flat_map(|it| Self::spelt(alert, it).identifying));
+        keys
     }
 
-    fn spelt(alert: &pb::Alert, spelling: Spelling) -> Self {
+    fn spelt(alert: &pb::Alert, spelling: Spelling<'_>) -> Self {
         let (mut all, mut identifying) = (BTreeSet::new(), BTreeSet::new());
         let mut add = |key, is_identifying: bool| {
             all.insert(key);
