@@ -199,7 +199,7 @@ pub async fn restrict(app: &App, arguments: Restrict) -> Result<Exit, Failure> {
         decision: arguments.decision,
         from: arguments.from,
         until: arguments.until,
-        whole_person: arguments.whole_person,
+        whole_person: arguments.whole_person.then_some(true),
         ..Default::default()
     };
     let request = pb::RestrictRequest {

@@ -33,7 +33,7 @@ fn row(alert: &pb::RestrictedAlert, restriction: &pb::Restriction) -> [String; 7
     let mut words = vec![restriction.kind().as_str_name().trim_start_matches("RESTRICTION_KIND_").to_lowercase()];
     let territories = Vec::from_iter(restriction.territories.iter().map(|it| it.code.as_str()));
     words.extend((!territories.is_empty()).then(|| format!("in {}", territories.join(", "))));
-    words.extend(restriction.whole_person.then(|| "in every category".into()));
+    words.extend(restriction.whole_person().then(|| "in every category".into()));
     words.extend(restriction.from.map(|it| format!("from {}", present::time(&it))));
     words.extend(restriction.until.map(|it| format!("until {}", present::time(&it))));
     [

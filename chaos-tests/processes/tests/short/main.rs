@@ -6,6 +6,7 @@ mod added_callers;
 mod audit;
 mod backup;
 mod damaged_log;
+mod decisions;
 mod diag;
 mod entry_points;
 mod every_role;

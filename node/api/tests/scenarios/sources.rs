@@ -164,3 +164,65 @@ async fn a_gap_is_recorded_at_every_feature_version() {
         assert_eq!(list(&world, nca()).await.sources[0].last_sync.unwrap().rejected, 1, "level {level}");
     }
 }
+
+/// Announces a step of a sync of `LIST`, which has `pending` entries to write.
+async fn announce(world: &World, sequence: u64, pending: u64, step: pb::SyncStep) {
+    let request = pb::PutSourceGapRequest {
+        context: change(sequence),
+        source: "LIST".into(),
+        missing: pending,
+        step: Some(step),
+        ..Default::default()
+    };
+    pb::source_gap_service_client::SourceGapServiceClient::new(world.channel(nca()).await).put(request).await.unwrap();
+}
+
+async fn has_gap(world: &World) -> bool {
+    let response = world.search(caller(Role::Search, "met")).await.search(search(context())).await.unwrap();
+    response.into_inner().sources.iter().any(|it| it.status() != pb::SourceStatus::Complete)
+}
+
+#[tokio::test]
+async fn an_interrupted_sync_is_a_gap_until_its_list_or_a_whole_one_is_stored() {
+    let world = world_with(&[("LIST", "arrest")]);
+    world.run(nca(), Command::Enable { level: alert_core::state::REGISTER_LEVEL });
+    put(&world, nca(), synced(1, "LIST")).await;
+    let begin = |list_hash| pb::SyncStep { list_hash, ..Default::default() };
+    let end = |list_hash| pb::SyncStep { list_hash, has_ended: true, is_delta: true, ..Default::default() };
+
+    announce(&world, 2, 0, begin(1)).await;
+    assert!(!has_gap(&world).await, "a sync without writes");
+    announce(&world, 3, 2, begin(2)).await;
+    assert!(has_gap(&world).await && list(&world, nca()).await.sources[0].is_unfinished);
+    announce(&world, 4, 1, begin(2)).await;
+    announce(&world, 5, 0, end(2)).await;
+    assert!(!has_gap(&world).await, "the same list was repeated");
+
+    announce(&world, 6, 2, begin(3)).await;
+    announce(&world, 7, 1, begin(4)).await;
+    announce(&world, 8, 0, end(4)).await;
+    assert!(has_gap(&world).await, "another delta has ended");
+    let sync = Some(pb::SourceSync { entries: 2, ..Default::default() });
+    let (context, source, replaces) = (change(9), "LIST".into(), Some(u64::MAX));
+    let whole = pb::PutSourceGapRequest { context, source, replaces, sync, ..Default::default() };
+    pb::source_gap_service_client::SourceGapServiceClient::new(world.channel(nca()).await).put(whole).await.unwrap();
+    assert!(!has_gap(&world).await);
+}
+
+#[tokio::test]
+async fn a_source_without_a_complete_sync_ages_from_its_first_load_or_its_last_delta() {
+    for is_delta in [false, true] {
+        let world = world_with(&[("LIST", "arrest")]);
+        world.run(nca(), Command::Enable { level: alert_core::state::REGISTER_LEVEL });
+        let end = pb::SyncStep { has_ended: true, is_delta, ..Default::default() };
+        let stale_after = async |days: u64| {
+            world.clock.0.fetch_add(days * 24 * HOUR_MS, Ordering::Relaxed);
+            stale(&world, caller(Role::Search, "met")).await.len() == 1
+        };
+        announce(&world, 1, 0, end).await;
+        assert!(!stale_after(5).await);
+        announce(&world, 2, 0, end).await;
+        assert_eq!(stale_after(5).await, !is_delta);
+        assert!(stale_after(5).await);
+    }
+}

@@ -68,7 +68,7 @@ pub const SUSPENDED: &str = "SUSPENDED here, and visible only to the owner's sid
 pub const SUSPENDED_IN: &str = "SUSPENDED in";
 /// Note: the alert is blocked, and shown to its owner's side alone.
 pub const BLOCKED: &str = "BLOCKED, and visible only to the owner's side";
-/// Note: the alert's expiry is due, but has not been applied yet.
+/// Note of a live source before release 0.6.0: the alert's expiry is due, but has not been applied yet.
 pub const EXPIRED: &str = "the alert has expired and awaits removal";
 /// The notes that say that an alert is not in force.
 pub const NOT_IN_FORCE: [&str; 3] = [SUSPENDED, BLOCKED, EXPIRED];

@@ -311,21 +311,26 @@ async fn every_field_of_every_stored_message_comes_back_through_restart_snapshot
     call!(client, AlertService::update, bureau(), "ann", UpdateRequest { alert, expected_version });
     let fr = filler.party("FR");
     filler.set("Restriction.territories", Value::List(vec![fr]));
-    let restriction: pb::Restriction = filler.fill("Restriction");
-    call!(
-        client,
-        AlertService::restrict,
-        bureau(),
-        "ann",
-        RestrictRequest { alert_id: id.clone(), restriction: Some(restriction) }
-    );
-    call!(
-        client,
-        AlertService::lift_restriction,
-        bureau(),
-        "ann",
-        LiftRestrictionRequest { alert_id: id.clone(), restriction_number: 1 }
-    );
+    // Only a flag has an action, and no flag reaches the whole person.
+    let filled: pb::Restriction = filler.fill("Restriction");
+    let kind = pb::RestrictionKind::Suspended.into();
+    let suspension = pb::Restriction { kind, substitute_action: None, ..filled.clone() };
+    for (restriction, restriction_number) in [(pb::Restriction { whole_person: None, ..filled }, 1), (suspension, 2)] {
+        call!(
+            client,
+            AlertService::restrict,
+            bureau(),
+            "ann",
+            RestrictRequest { alert_id: id.clone(), restriction: Some(restriction) }
+        );
+        call!(
+            client,
+            AlertService::lift_restriction,
+            bureau(),
+            "ann",
+            LiftRestrictionRequest { alert_id: id.clone(), restriction_number }
+        );
+    }
     let child = {
         let mut child = alerts[2].clone();
         let core = child.core.as_mut().unwrap();

@@ -63,7 +63,7 @@ impl Operate for pb::RestrictRequest {
         };
         let (reading, reached) = api.work_on(call, Class::Search, here, work).await?;
         let judge = |here: &Reading| {
-            if restriction.whole_person {
+            if restriction.whole_person() {
                 require_level(here, REGISTER_LEVEL)?;
             }
             let restriction = here.canonical(&restriction);

@@ -208,14 +208,14 @@ async fn a_progress_mark_does_not_vouch_for_writes_that_may_be_lost() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_candidate_says_that_its_expiry_is_overdue() {
+async fn an_alert_whose_expiry_is_overdue_is_no_candidate() {
     let (world, mut alert) = (States::new().gb, person(1, "arrest"));
     core(&mut alert).requested_expiry = Some(alert_core::alert::time::from_ms(world::START_MS + 60_000));
     world.create_alert(1, alert);
-    for (number, expected) in [(2, &[][..]), (3, &["the alert has expired and awaits removal"])] {
+    for (number, expected) in [(2, 1), (3, 0)] {
         world.create(number, "arrest");
         let found = call(&world, nca(), by_passport(1)).await.unwrap();
-        assert_eq!(found.sources[0].candidates[0].explanation.as_ref().unwrap().notes, expected);
+        assert_eq!(found.sources[0].candidates.len(), expected);
         sleep(Duration::from_secs(61)).await;
     }
 }

@@ -1,5 +1,5 @@
 //! Validates responses against the OpenAPI file of each release, and against today's. Validation is as strict as a
-//! generated client: an unknown field or enum value is an error.
+//! generated client: an unknown field or enum value is an error, unless [`ADDED`] has it.
 
 use std::{fs::File, sync::LazyLock};
 
@@ -18,6 +18,10 @@ const RELEASES: [(&str, Verdicts); 4] = [
     ("0.4.0", Verdicts::Included),
     ("0.5.0", Verdicts::Included),
 ];
+
+/// The fields that responses have gained, as the manual allows. The changelog names each. Searches gain none.
+const ADDED: [(&str, &str); 3] =
+    [("Restriction", "wholePerson"), ("SourceRecord", "isUnfinished"), ("ListSourcesResponse", "recordsSteps")];
 
 static CONTRACTS: LazyLock<Vec<Contract>> = LazyLock::new(|| {
     let released = RELEASES.map(|(release, verdicts)| {
@@ -38,6 +42,11 @@ impl Contract {
     fn new(release: &'static str, verdicts: Verdicts, mut document: Value) -> Self {
         for schema in document["components"]["schemas"].as_object_mut().unwrap().values_mut() {
             schema["additionalProperties"] = false.into();
+        }
+        for (schema, field) in ADDED {
+            if let Some(fields) = document.pointer_mut(&format!("/components/schemas/{schema}/properties")) {
+                fields.as_object_mut().unwrap().entry(field).or_insert(json!({"type": "boolean"}));
+            }
         }
         Self { release, verdicts, document }
     }

@@ -37,7 +37,7 @@ pub fn validate_restriction(restriction: &pb::Restriction, rules: &RuleSet, now_
     if !flagged && restriction.substitute_action.is_some() {
         walk.fault_at("substitute_action", fault::INCONSISTENT, "only a flag can have a substitute action");
     }
-    if flagged && restriction.whole_person {
+    if flagged && restriction.whole_person() {
         walk.fault_at("whole_person", fault::INCONSISTENT, "a flag's action suits only one category; flag each alert");
     }
     if kind == Some(pb::RestrictionKind::Blocked) && !restriction.territories.is_empty() {

@@ -109,7 +109,7 @@ impl Held {
         let has_reference = reach.detached.is_none() && form.reference.is_some_and(|it| references.contains(&it));
         // A flag's substitute action was chosen for one category. On a covert alert it could warn the subject.
         let spans_categories = self.restriction.kind() != pb::RestrictionKind::Flagged
-            && (self.restriction.whole_person || reach.whole_sources.contains(&form.source));
+            && (self.restriction.whole_person() || reach.whole_sources.contains(&form.source));
         (has_reference || form.has_subject(&reach.subjects)) && (spans_categories || reach.category == form.category)
     }
 }
@@ -269,7 +269,7 @@ impl Entry {
 
     fn categories(&self) -> impl Iterator<Item = &str> {
         let of_reach =
-            |(held, reach): (&Held, &'_ Reach)| held.restriction.whole_person || !reach.whole_sources.is_empty();
+            |(held, reach): (&Held, &'_ Reach)| held.restriction.whole_person() || !reach.whole_sources.is_empty();
         let reaches = || self.restrictions.iter().filter_map(|held| Some((held, held.reach()?)));
         let named = self.forms().map(|it| &it.category).chain(reaches().map(|it| &it.1.category));
         named.map(String::as_str).chain(reaches().any(of_reach).then_some(ANY_CATEGORY))

@@ -169,9 +169,9 @@ pub(in crate::state) fn advance(step: &mut Context<'_, '_>) -> Applied<bool> {
         catch_up(step, id)?;
         let Some(loaded) = alerts::load(step.writer, id)? else { continue };
         match loaded.state() {
-            pb::AlertState::Waiting => drop(step.change_and_settle(id, loaded, None, ACTIVATED)?),
+            pb::AlertState::Waiting => _ = step.change_and_settle(id, loaded, None, ACTIVATED)?,
             state @ pb::AlertState::Scheduled if !is_newer(step.writer.view(), &loaded.stored.header)? => {
-                drop(step.change_life(id, loaded, None, state, ACTIVATED)?);
+                step.change_life(id, loaded, None, state, ACTIVATED)?;
             }
             _ => {}
         }

@@ -51,7 +51,7 @@ pub(super) fn add(entry: &mut Entry, mut new: Held, others: &[pb::Restriction]) 
 pub(super) fn copy(of: &Held, cause: Option<Form>, rules: &RuleSet) -> Held {
     // Callers read these texts who may not know of the other alert.
     let (requested_by, decision) = (rules.own_source().into(), "held for review by the bureau".into());
-    let restriction = pb::Restriction { requested_by, decision, whole_person: false, ..terms(&of.restriction) };
+    let restriction = pb::Restriction { requested_by, decision, whole_person: None, ..terms(&of.restriction) };
     Held { restriction, order: of.order, role: Role::Copy(cause) }
 }
 

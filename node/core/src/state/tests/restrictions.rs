@@ -207,8 +207,8 @@ fn every_stored_alert_in_the_reach_of_a_restriction_is_found() {
     store.run(create_draft(8, &by_name(8, &|_| {}))).unwrap();
     [cancel(7), cancel(1)].into_iter().for_each(|it| _ = store.run(it).unwrap());
     assert_ne!(store.state(4), pb::AlertState::Active);
-    let [of_category, of_person] =
-        [false, true].map(|whole_person| pb::Restriction { whole_person, ..Default::default() });
+    let [of_category, of_person] = [false, true]
+        .map(|whole_person| pb::Restriction { whole_person: whole_person.then_some(true), ..Default::default() });
     assert_eq!(store.in_reach("nca", 1, &of_category), [2, 3, 4, 6]);
     assert_eq!(store.in_reach("nca", 1, &of_person), [2, 3, 4, 5, 6]);
     assert_eq!(store.in_reach("met", 1, &of_person), [0; 0]);

@@ -14,7 +14,7 @@ fn a_restriction_reaches_its_category_in_any_source_and_in_either_order() {
         let mut store = Store::current();
         store.load(&[(1, entry(1, 1))]);
         store.load(if is_first { &[] } else { &others });
-        store.order(1, pb::Restriction { whole_person, ..block() });
+        store.order(1, pb::Restriction { whole_person: whole_person.then_some(true), ..block() });
         store.load(if is_first { &others } else { &[] });
         assert_eq!(store.blocked([1, 2, 3, 4, 5]), [true, true, true, whole_person, false]);
         assert_eq!(effects(&store.view, id(2), 1).unwrap().is_held_back, is_first);
