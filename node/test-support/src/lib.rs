@@ -1,5 +1,6 @@
 //! Fixtures that the tests of several of the node's crates share. No program depends on this crate.
 
+pub mod fakes;
 pub mod files;
 pub mod filler;
 mod listener;
