@@ -1,6 +1,6 @@
 //! The client port: serves all services, health and reflection over authenticated connections.
 
-use std::io;
+use std::{io, sync::LazyLock};
 
 use alert_core::pb::multiplex_service_server::MultiplexServiceServer;
 use alert_runtime::{backend::BoxFuture, health::Readiness, limits::CALL_FRAME_BYTES_MAX, seam::Listener};
@@ -55,10 +55,7 @@ async fn run(
     report_readiness(&reporter, readiness_now).await;
 
     let multiplex = MultiplexServiceServer::new(api.clone()).max_decoding_message_size(CALL_FRAME_BYTES_MAX);
-    let others = Routes::new(multiplex)
-        .add_service(health)
-        .add_service(reflection().build_v1().expect(DESCRIPTORS_DECODE))
-        .add_service(reflection().build_v1alpha().expect(DESCRIPTORS_DECODE));
+    let others = REFLECTION.clone().add_service(multiplex).add_service(health);
 
     let methods = Methods { api: api.clone(), others: others.prepare() };
     let service = ErrorFormat(DirectSearch(api.clone(), RequestMemory(api.clone(), methods)));
@@ -110,6 +107,12 @@ async fn report_health(reporter: &HealthReporter, ready: bool) {
         reporter.set_service_status(service, status).await;
     }
 }
+
+/// Built once, because it takes 10 ms, and tests start thousands of ports.
+static REFLECTION: LazyLock<Routes> = LazyLock::new(|| {
+    Routes::new(reflection().build_v1().expect(DESCRIPTORS_DECODE))
+        .add_service(reflection().build_v1alpha().expect(DESCRIPTORS_DECODE))
+});
 
 fn reflection() -> tonic_reflection::server::Builder<'static> {
     tonic_reflection::server::Builder::configure()
