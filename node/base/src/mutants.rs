@@ -71,6 +71,7 @@ mutants! {
 thread_local! {
     static PLANTED: Cell<Option<Mutant>> = const { Cell::new(None) };
     static PLANTED_NAMED: Cell<Option<NamedMutant>> = const { Cell::new(None) };
+    static PLANTED_SIGHT: Cell<Option<SightMutant>> = const { Cell::new(None) };
 }
 
 impl Mutant {
@@ -151,7 +152,52 @@ impl NamedMutant {
     }
 }
 
-/// The name of every mutant of either type, with its [`Mutant::was_real`].
+/// A bug in who finds an alert. Release 0.5.0 had each. The model test of `alertctl` must detect them, and the simulator
+/// need not, so they are not in [`names`].
+#[doc(hidden)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum SightMutant {
+    /// A list's content replaces the limits that the bureau has set.
+    ListDropsLimits,
+    /// An outranked alert leaves the index.
+    OutrankedWaits,
+    /// A restriction reaches every category.
+    BlockSpansCategories,
+    /// A restriction misses the alerts that were stored before it.
+    BlockSkipsStored,
+    /// A restriction misses the later alerts of other sources.
+    BlockStaysInSource,
+    /// A list revives an alert that the bureau has cancelled.
+    CancelledReturns,
+    /// A list revives an erased alert.
+    ErasedReturns,
+    /// A sync cancels an alert that no sync wrote.
+    SyncCancelsAny,
+    /// An entry that is held back counts as rejected.
+    DecidedIsGap,
+    /// An alert is a candidate until `Due` expires it.
+    ExpiryAwaitsDue,
+    /// An alert is no candidate until `Due` starts it.
+    StartAwaitsDue,
+    /// A restore forgets the decisions about the alerts that it cancels.
+    RestoreDropsDecisions,
+}
+
+impl SightMutant {
+    /// True on a thread where it was planted.
+    #[inline]
+    pub fn is_planted(self) -> bool {
+        cfg!(debug_assertions) && PLANTED_SIGHT.get() == Some(self)
+    }
+
+    /// From now on this thread has this bug, and no other of its type.
+    #[cfg(debug_assertions)]
+    pub fn plant(mutant: Option<Self>) {
+        PLANTED_SIGHT.set(mutant);
+    }
+}
+
+/// The name of every mutant of the simulator, with its [`Mutant::was_real`].
 pub fn names() -> impl Iterator<Item = (&'static str, bool)> {
     let effective = Mutant::ALL.iter().filter(|it| **it != Mutant::LeaderRestore);
     effective.map(|it| (it.name(), it.was_real())).chain(NamedMutant::ALL.iter().map(|it| (it.0, false)))

@@ -3,7 +3,7 @@
 use prost::Message;
 
 use super::{Label, RecordError, Sight, StoredAlert, Viewer, sections, time::field_ms};
-use crate::{pb, state::Meta};
+use crate::{mutants::SightMutant, pb, state::Meta};
 
 /// The time of a read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -25,7 +25,8 @@ struct Period {
 
 impl Moment {
     pub fn of(meta: &Meta) -> Self {
-        let has_scheduled = meta.alerts_by_state.contains_key(&(pb::AlertState::Scheduled as i32));
+        let has_scheduled = meta.alerts_by_state.contains_key(&(pb::AlertState::Scheduled as i32))
+            && !SightMutant::StartAwaitsDue.is_planted();
         Self { now_ms: meta.time_ms, started_by_ms: has_scheduled.then_some(meta.time_ms) }
     }
 
@@ -50,7 +51,7 @@ impl Moment {
     pub fn is_in_force(self, stored: &StoredAlert) -> Result<bool, RecordError> {
         let expires_ms = field_ms(&stored.section::<Period>(sections::LIFECYCLE)?.expires_at);
         Ok((stored.header.state == pb::AlertState::Active as i32 || self.has_started(stored)?)
-            && expires_ms.is_none_or(|it| self.now_ms < it))
+            && expires_ms.is_none_or(|it| self.now_ms < it || SightMutant::ExpiryAwaitsDue.is_planted()))
     }
 }
 

@@ -6,6 +6,7 @@ use crate::{
         lifecycle::{Standing, standing},
         may_stand_for,
     },
+    mutants::SightMutant,
     pb,
     search::{
         Normaliser, {self},
@@ -25,7 +26,7 @@ pub(crate) fn standing_of(
     alert: &pb::Alert,
 ) -> Result<(Standing, Vec<AlertId>), ViewError> {
     // From feature version 6 no alert waits: the search decides among the alerts that it has found.
-    if crate::state::register::is_enabled(view)? {
+    if crate::state::register::is_enabled(view)? && !SightMutant::OutrankedWaits.is_planted() {
         return Ok((Standing::Fits { outranks: Vec::new() }, Vec::new()));
     }
     let mut sharing = search::sharing_an_identifier(view, normaliser, alert)?;

@@ -17,7 +17,9 @@ use crate::{
         limits::{Disjoint, Limits},
         sections, with_section,
     },
-    limits, pb,
+    limits,
+    mutants::SightMutant,
+    pb,
     state::{
         ViewError,
         alerts::{self, Loaded},
@@ -136,6 +138,11 @@ impl Decided {
         if may_match {
             let mut others = entry::find(step.writer.view(), form.keys(&entry.owner))?;
             others.retain(|it| it.0 != id);
+            others.retain(|it| {
+                !SightMutant::BlockStaysInSource.is_planted()
+                    || it.1.restrictions.is_empty()
+                    || it.1.latest.source == form.source
+            });
             if author != Author::Bureau && step.caller.is_some() {
                 ends::hold_back(step, &mut others, &form)?;
             }
@@ -163,7 +170,10 @@ impl Decided {
             this.is_doubtful = Some(!entry.standing(now_ms).all(is_meant));
         }
 
-        if author != Author::Bureau && entry.limits.impose(alert, last, rules).map_err(disjoint)? {
+        if author != Author::Bureau
+            && !SightMutant::ListDropsLimits.is_planted()
+            && entry.limits.impose(alert, last, rules).map_err(disjoint)?
+        {
             let [core, action] =
                 [alert.core.as_ref().map(Message::encode_to_vec), alert.action.as_ref().map(Message::encode_to_vec)];
             *content = with_section(content, sections::CORE, core.as_deref())?;
@@ -303,6 +313,12 @@ pub(in crate::state) fn note_version(
     before: &Loaded,
     after: &Loaded,
 ) -> Result<(), ViewError> {
+    if SightMutant::RestoreDropsDecisions.is_planted()
+        && after.stored.header.change == "undo"
+        && after.stored.header.changed_by.is_none()
+    {
+        Entry::default().store(writer, id)?;
+    }
     let was_restricted = before.is_ended() || is_restricted(&before.alert, before.stored.header.changed_at_ms);
     if was_restricted && !after.is_ended() && !is_restricted(&after.alert, writer.meta.time_ms) {
         reviews::change(writer, id, |review| (review.blocked_like, review.has_changed_subject) = (None, false))?;

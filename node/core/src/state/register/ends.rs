@@ -7,6 +7,7 @@ use super::{
 };
 use crate::{
     alert::{AlertId, retention::history_until},
+    mutants::SightMutant,
     pb,
     search::subject_keys::hash,
     state::{
@@ -26,7 +27,7 @@ pub(in crate::state) const UNLISTED: &str = "withdrawn";
 
 /// True for the text of a `Rejection::Invalid` that holds an entry back.
 pub fn is_refusal(message: &str) -> bool {
-    message == HELD_BACK
+    message == HELD_BACK && !SightMutant::DecidedIsGap.is_planted()
 }
 
 pub(in crate::state) fn held_back() -> Refusal {
@@ -90,7 +91,8 @@ pub(in crate::state) fn is_decided(
 
 fn end(entry: &mut Entry, kind: EndKind, revision: u64) {
     // No list has an alert without a reference.
-    if entry.latest.reference.is_some() {
+    let mutant = if kind == EndKind::Erased { SightMutant::ErasedReturns } else { SightMutant::CancelledReturns };
+    if entry.latest.reference.is_some() && !mutant.is_planted() {
         entry.end = Some(End { kind, listed: (entry.latest.reference, revision) });
     }
 }

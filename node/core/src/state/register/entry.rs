@@ -7,7 +7,9 @@ use serde::{Deserialize, Serialize};
 use super::form::{Form, Key, Owner};
 use crate::{
     alert::{AlertId, RuleSet, lifecycle::is_over, limits::Limits, rules::lists},
-    codec, pb,
+    codec,
+    mutants::SightMutant,
+    pb,
     search::subject_keys::SubjectKey,
     state::{
         View, ViewError,
@@ -109,7 +111,9 @@ impl Held {
         let has_reference = reach.detached.is_none() && form.reference.is_some_and(|it| references.contains(&it));
         // A flag's substitute action was chosen for one category. On a covert alert it could warn the subject.
         let spans_categories = self.restriction.kind() != pb::RestrictionKind::Flagged
-            && (self.restriction.whole_person() || reach.whole_sources.contains(&form.source));
+            && (self.restriction.whole_person()
+                || reach.whole_sources.contains(&form.source)
+                || SightMutant::BlockSpansCategories.is_planted());
         (has_reference || form.has_subject(&reach.subjects)) && (spans_categories || reach.category == form.category)
     }
 }

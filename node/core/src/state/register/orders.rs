@@ -14,7 +14,9 @@ use crate::{
         lifecycle::{Step, is_over, transition},
         time::from_ms,
     },
-    limits, pb,
+    limits,
+    mutants::SightMutant,
+    pb,
     search::{Normaliser, duplicates::namesakes, subject_keys::hash},
     state::{
         Change, FeedEntries, View, ViewError,
@@ -104,6 +106,7 @@ fn in_reach(
     for id in ids {
         let is_reached = |it: &Loaded| {
             transition(it.state(), Step::Restrict).is_ok()
+                && !SightMutant::BlockSkipsStored.is_planted()
                 && Owner::of_label(&it.label, rules) == entry.owner
                 && held.reaches(&Form::of(&it.alert, rules), &entry.references)
         };
