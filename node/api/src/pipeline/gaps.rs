@@ -83,7 +83,9 @@ impl Reading {
 
     /// A stream names its gaps once, in its headers. So it must be opened again when they change.
     pub(crate) fn check_gaps_are(&self, announced: &[Gap]) -> ApiResult<()> {
-        if self.gaps.len() == announced.len() && self.gaps.iter().zip(announced).all(|(now, was)| now.gap.is_same(was))
+        // Several lists can be the same gap, "a list", which the headers name once.
+        if self.gaps.iter().all(|now| announced.iter().any(|was| now.gap.is_same(was)))
+            && announced.iter().all(|was| self.gaps.iter().any(|now| now.gap.is_same(was)))
         {
             return Ok(());
         }
