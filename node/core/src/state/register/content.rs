@@ -143,7 +143,8 @@ impl Decided {
                     || it.1.restrictions.is_empty()
                     || it.1.latest.source == form.source
             });
-            if author != Author::Bureau && step.caller.is_some() {
+            // An alert that stays the entry it was does not return, even if the bureau has ended its duplicate.
+            if author != Author::Bureau && step.caller.is_some() && (is_entering || !entry.is_entry_of(&form)) {
                 ends::hold_back(step, &mut others, &form)?;
             }
             let meeting = Meeting { alert, form: &form, former: (!is_entering).then_some(&former), author };
@@ -283,11 +284,11 @@ impl Decided {
     pub fn note(self, step: &mut Context<'_, '_>, id: AlertId) -> Result<(), ViewError> {
         self.inherited.note(step.writer, id)?;
         let Some(entry) = self.entry else { return Ok(()) };
-        self.transferred.map(|it| ends::note_transfer(step, id, it)).transpose()?;
+        self.transferred.map(|it| ends::note_transfer(step, id, it, &entry.owner)).transpose()?;
         let mut copied_from = self.copied_from;
         for other in self.taken {
             copied_from = copied_from.or(reviews::read(step.writer.view(), other)?.and_then(|it| it.blocked_like));
-            Entry::default().store(step.writer, other)?;
+            ends::note_takeover(step, other)?;
         }
         reviews::change(step.writer, id, |review| {
             review.blocked_like = review.blocked_like.or(copied_from);

@@ -109,14 +109,36 @@ pub(in crate::state) fn note_cancellation(
     entry.store(step.writer, id)
 }
 
+fn transfer_id(former: &Owner, id: AlertId) -> AlertId {
+    AlertId::from_bytes(former.key(&hash(id)))
+}
+
 /// Keeps the former owner's side of a transfer under an id of its own. The other decisions move with the alert.
-pub(super) fn note_transfer(step: &mut Context<'_, '_>, id: AlertId, former: Entry) -> Result<(), ViewError> {
-    let Entry { owner, latest, references, .. } = former;
+pub(super) fn note_transfer(
+    step: &mut Context<'_, '_>,
+    id: AlertId,
+    former: Entry,
+    to: &Owner,
+) -> Result<(), ViewError> {
+    // A return ends the earlier transfer.
+    Entry::default().store(step.writer, transfer_id(to, id))?;
+    // The limits keep the earlier forms, among them the list's category of an alert that the bureau made covert.
+    let Entry { owner, latest, decided, references, limits, .. } = former;
     let (id, mut entry) =
-        (AlertId::from_bytes(owner.key(&hash(id))), Entry { owner, latest, references, ..Entry::default() });
+        (transfer_id(&owner, id), Entry { owner, latest, decided, references, limits, ..Entry::default() });
     end(&mut entry, EndKind::Closed, step.writer.meta.revision);
     let until_ms = history_until(&pb::Alert::default(), step.rules, step.now_ms());
     keep_until(step, id, entry, until_ms)
+}
+
+/// Ends the decisions about an alert, which another one has taken over.
+pub(super) fn note_takeover(step: &mut Context<'_, '_>, id: AlertId) -> Result<(), ViewError> {
+    let is_gone = step.writer.get(Family::Alerts, id.as_bytes())?.is_none();
+    // A reference that leads to neither an alert nor an entry counts as erased before feature version 6, and holds every
+    // line back. So an entry stays that matches no content.
+    let Entry { owner, references, end, .. } =
+        Entry::read(step.writer.view(), id)?.filter(|_| is_gone).unwrap_or_default();
+    Entry { owner, references, end, ..Entry::default() }.store(step.writer, id)
 }
 
 /// Stores an entry that has no alert. It loses the hashes of its subject at `until_ms`.
