@@ -147,7 +147,8 @@ impl Decided {
             if author != Author::Bureau && step.caller.is_some() && (is_entering || !entry.is_entry_of(&form)) {
                 ends::hold_back(step, &mut others, &form)?;
             }
-            let meeting = Meeting { alert, form: &form, former: (!is_entering).then_some(&former), author };
+            let meeting =
+                Meeting { alert, form: &form, former: (!is_entering).then_some(&former), author, is_transfer };
             let orders = |entry: &Entry| BTreeSet::from_iter(entry.standing(now_ms).map(|it| it.order));
             let earlier = orders(&entry);
             this.meet(step, &mut entry, &meeting, others, &restrictions)?;
@@ -188,6 +189,9 @@ impl Decided {
             if entry.limits != limits {
                 entry.mark_decided(&former);
                 entry.limits_before = None;
+            } else if former.category != form.category && last.map(category_of) == Some(category_of(alert)) {
+                // The officer has edited a covert record. Its list goes on with the other category.
+                entry.mark_decided(&former);
             }
         }
         entry.follow(form);
@@ -202,7 +206,7 @@ impl Decided {
         &mut self,
         step: &Context<'_, '_>,
         own: &mut Entry,
-        Meeting { alert, form, former, author }: &Meeting<'_>,
+        Meeting { alert, form, former, author, is_transfer }: &Meeting<'_>,
         others: Vec<(AlertId, Entry)>,
         over: &[pb::Restriction],
     ) -> Applied<()> {
@@ -217,7 +221,7 @@ impl Decided {
             // An entry that the bureau ended, and that has not held the content back, is another case. Only the bureau
             // itself can take it up again.
             let has_reference = other.has_reference_of(form);
-            let is_open = other.end.is_none() || *author == Author::Bureau && has_reference;
+            let is_open = other.end.is_none() || *author == Author::Bureau && !is_transfer && has_reference;
             let is_entry = is_open && former.is_none() && other.is_entry_of(form);
             let is_successor =
                 is_entry && has_reference && alerts::load(step.writer, id)?.is_none_or(|it| it.is_ended());
@@ -305,6 +309,8 @@ struct Meeting<'a> {
     /// The content that it replaces, if that has met them already.
     former: Option<&'a Form>,
     author: Author,
+    /// The author is then the former owner's bureau.
+    is_transfer: bool,
 }
 
 /// For each stored version of an alert. Its review ends with its last restriction.
