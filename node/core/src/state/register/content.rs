@@ -160,8 +160,10 @@ impl Decided {
         }
         orders::adopt(&mut entry, id, &form, brought);
         for held in &mut entry.restrictions {
-            if let Role::Original(reach) = &mut held.role {
-                reach.detached.take_if(|_| form.has_subject(&reach.subjects));
+            if let Role::Original(reach) = &mut held.role
+                && reach.detached.take_if(|_| form.has_subject(&reach.subjects)).is_some()
+            {
+                entry.restricted_in = Some(version);
             }
         }
         if !form.subjects.is_empty() && !form.has_subject(&former.subjects) {
