@@ -71,6 +71,10 @@ impl Limits {
         *self == Self::default()
     }
 
+    pub fn is_covert(&self) -> bool {
+        self.covert.is_some()
+    }
+
     /// Follows an edit from the limits `before` to `after`: adds those that it set, and removes those that it removed.
     pub fn follow_edit(&mut self, before: &Self, after: &Self) {
         let Self { deny, handling, allow, purposes, jurisdictions, no_onward, covert } = self;

@@ -263,9 +263,13 @@ impl Decided {
                 self.taken.push(id);
             }
         }
-        // Nor does it leave a copy.
+        // Nor does it leave a copy. But a list's category does not take the bureau's covert one back.
+        let stays_covert = *author != Author::Bureau && own.limits.is_covert();
+        let is_taken_back = |cause: &Form| {
+            returns_to(cause) && !(stays_covert && former.is_some_and(|it| it.has_subject(&cause.subjects)))
+        };
         own.restrictions.retain(|held| match &held.role {
-            Role::Copy(Some(cause)) => reaching.contains(&held.order) || !returns_to(cause),
+            Role::Copy(Some(cause)) => reaching.contains(&held.order) || !is_taken_back(cause),
             _ => true,
         });
         Ok(())
