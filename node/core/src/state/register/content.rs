@@ -132,6 +132,7 @@ impl Decided {
         };
         if is_transfer {
             this.transferred = (author == Author::Bureau && !is_draft).then(|| entry.clone());
+            this.transferred.iter_mut().zip(last).for_each(|(it, last)| it.mark_stored(last, rules));
             (entry.owner, entry.references) = (owner, BTreeSet::new());
         }
         let former = entry.latest.clone();
@@ -269,7 +270,7 @@ impl Decided {
             returns_to(cause) && !(stays_covert && former.is_some_and(|it| it.has_subject(&cause.subjects)))
         };
         own.restrictions.retain(|held| match &held.role {
-            Role::Copy(Some(cause)) => reaching.contains(&held.order) || !is_taken_back(cause),
+            Role::Copy(Some(cause)) => held.is_exemption() || reaching.contains(&held.order) || !is_taken_back(cause),
             _ => true,
         });
         Ok(())

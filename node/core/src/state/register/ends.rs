@@ -104,6 +104,7 @@ pub(in crate::state) fn note_cancellation(
     reason: &str,
 ) -> Result<(), ViewError> {
     let mut entry = Entry::read(step.writer.view(), id)?.unwrap_or_else(|| Entry::new(last, step.rules));
+    entry.mark_stored(last, step.rules);
     let kind = if ["error", "duplicate"].contains(&reason) { EndKind::Discarded } else { EndKind::Closed };
     end(&mut entry, kind, step.writer.meta.revision);
     entry.store(step.writer, id)
@@ -166,6 +167,7 @@ pub(in crate::state) fn note_erasure(
     let entry = Entry::read(step.writer.view(), id)?.or_else(|| last.as_ref().map(|it| Entry::new(it, step.rules)));
     let Some(mut entry) = entry else { return Ok(()) };
     entry.forget_texts();
+    last.iter().for_each(|it| entry.mark_stored(it, step.rules));
     // The owner of a followed alert decides whether it returns.
     if !last.map_or(Ok(false), |it| came_from_feed(step.writer.view(), id, &it))? {
         end(&mut entry, EndKind::Erased, step.writer.meta.revision);

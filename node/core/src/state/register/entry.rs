@@ -196,6 +196,13 @@ impl Entry {
         }
     }
 
+    /// For an alert that the bureau ends. Its record can be covert, although its latest content was not.
+    pub fn mark_stored(&mut self, last: &pb::Alert, rules: &RuleSet) {
+        if self.limits.is_covert() {
+            self.mark_decided(&Form::of(last, rules));
+        }
+    }
+
     /// The restrictions that hold now or later.
     pub fn standing(&self, now_ms: u64) -> impl Iterator<Item = &Held> {
         self.restrictions.iter().filter(move |it| !is_over(&it.restriction, now_ms))
