@@ -30,6 +30,8 @@ FAULTS ?= kill stop pause isolate partition-outbound partition-inbound slow disk
 SEEDS ?= 1000
 FIRST ?= 1
 MUTANT_SEEDS ?= 200
+# `make model` runs this many sequences of the model test, from a seed that derives from TEST_SEED.
+MODEL_SEQUENCES ?= 10000
 # `make quality QUALITY_PERSONS=2000000` measures recall among that many persons (see docs/search-quality.md).
 QUALITY_PERSONS ?= 100000
 QUALITY_QUERIES ?= 500
@@ -42,7 +44,7 @@ FRESH_SEEDS ?= 30
 
 .PHONY: fuzz bench drill soak upgrade-test check dist package features light-client shellcheck web-lint test-deps semver-check
 .PHONY: image kubernetes-test package-test rules-test outsider-check outsider-test python-lint partner-drill
-.PHONY: test-build test-long test-tools test-share build-all doctest
+.PHONY: test-build test-long test-tools test-share build-all doctest model
 .PHONY: help speed quality quality-names demo test deps build fmt fmt-check clippy without-rocksdb deny sim sim-replay sim-test sim-fresh mutants
 
 help:
@@ -69,6 +71,7 @@ help:
 	@echo "make national      load a national store, and drill it under load (ONE_NODE=, THREE_NODES=, NATIONAL_DATA=)"
 	@echo "make sim           simulate $(SEEDS) clusters from seed $(FIRST) on (SEEDS=, FIRST=)"
 	@echo "make mutants       inject each mutant, and count the seeds until the simulator detects it"
+	@echo "make model         compare searches and feeds with a model, in $(MODEL_SEQUENCES) random sequences (MODEL_SEQUENCES=)"
 	@echo "make quality       recall and false positives, with FEBRL's data sets and baselines (QUALITY_PERSONS=)"
 	@echo "make quality-names the same for published names and spellings, in over forty languages"
 	@echo "make speed         the latency of each kind of search on RocksDB, also during writes (SPEED_SIZES=)"
@@ -238,6 +241,10 @@ sim-replay: build
 
 mutants: build
 	$(SIM) mutants --seeds $(MUTANT_SEEDS)
+
+model: deps
+	MODEL_SEQUENCES=$(MODEL_SEQUENCES) $(CARGO) test --locked -p alert-client -p workspace-features --bin alertctl \
+		-- --nocapture an_alert_in_force_is_found
 
 # One new seed twice, compared byte by byte.
 sim-test: build

@@ -19,6 +19,8 @@ mod help;
 mod inbox;
 mod input;
 mod limits;
+#[cfg(test)]
+mod model_test;
 mod observation;
 mod output;
 mod preview;

@@ -55,6 +55,10 @@ impl Output {
 
     /// Text, made harmless, with one line feed at its end.
     pub fn text(self, text: &str) -> Result<(), Failure> {
+        #[cfg(test)]
+        if crate::model_test::transcript::capture(&text) {
+            return Ok(());
+        }
         let mut out = io::stdout().lock();
         let written = out.write_all(harmless(text.trim_end()).as_bytes()).and_then(|()| out.write_all(b"\n"));
         let written = written.and_then(|()| out.flush()).or_else(broken_pipe);
@@ -64,6 +68,10 @@ impl Output {
 
 /// Talk that may hold words of others, on standard error.
 pub fn say(text: impl Display) {
+    #[cfg(test)]
+    if crate::model_test::transcript::capture(&text) {
+        return;
+    }
     eprintln!("{}", harmless(&text.to_string()));
 }
 

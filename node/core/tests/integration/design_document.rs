@@ -40,8 +40,8 @@ fn every_rule_has_its_test() {
     let root = Path::new("../..");
     let document = fs::read_to_string(root.join("node/INVARIANTS.md")).unwrap();
     let mut known = BTreeSet::new();
-    let folders: [PathBuf; 4] =
-        ["node", "cluster-config/tests", "client/tests", "chaos-tests"].map(|name| root.join(name));
+    let folders: [PathBuf; 5] =
+        ["node", "cluster-config/tests", "client/alertctl", "client/tests", "chaos-tests"].map(|name| root.join(name));
     folders.iter().for_each(|folder| tests_below(folder, &mut known));
     let mut rules = 0;
     for row in document.lines().filter(|line| line.starts_with("| ") && !line.starts_with("| rule")) {

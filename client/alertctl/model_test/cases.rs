@@ -1,0 +1,112 @@
+//! Sequences that random steps rarely reach. The model knows the right answers.
+
+use super::{
+    check::replay,
+    content::{BUREAUX, Category, Content, Key, ListId, Reader, SOURCES, Subject, Terms, barrier},
+    step::{Edit, Kind, Name, Step},
+};
+
+const OWN: ListId = ListId { owner: BUREAUX[0], source: SOURCES[0] };
+const RENAMED: ListId = ListId { source: SOURCES[1], ..OWN };
+const FOREIGN: ListId = ListId { owner: BUREAUX[1], ..RENAMED };
+const FIRST: Name = Name { step: 1, reference: 1 };
+const SECOND: Name = Name { step: 2, reference: 1 };
+
+fn line(list: ListId, reference: u8, name: usize) -> Content {
+    let (key, subject) = (Key { list, reference }, Subject { name, passport: None });
+    Content {
+        key,
+        subject,
+        category: Category::Locate,
+        warrant: None,
+        barriers: 0,
+        phone: 0,
+        start: None,
+        end: None,
+        version: 0,
+    }
+}
+
+fn sync<const N: usize>(lines: [Content; N]) -> Step {
+    Step::Sync { list: lines[0].key.list, lines: lines.into(), is_partial: false }
+}
+
+/// The steps are numbered from 1.
+#[track_caller]
+fn check<const N: usize>(steps: [Step; N]) {
+    match replay(&Vec::from_iter((1..).zip(steps))) {
+        Ok(compared) => assert_eq!(compared, N, "some steps were not compared"),
+        Err(failure) => panic!("{failure}"),
+    }
+}
+
+#[test]
+fn an_alert_goes_on_after_its_duplicate_was_cancelled() {
+    let first = line(OWN, 1, 0);
+    let with_passport = Content { subject: Subject { name: 0, passport: Some(0) }, ..first };
+    check([sync([first]), sync([line(RENAMED, 1, 0)]), Step::Cancel(SECOND, "duplicate"), sync([with_passport])]);
+}
+
+#[test]
+fn a_list_does_not_show_a_covert_alert_that_was_transferred() {
+    let list = sync([line(OWN, 1, 0)]);
+    check([list.clone(), Step::Edit(FIRST, Edit::Category(Category::Covert)), Step::Transfer(FIRST), list]);
+}
+
+#[test]
+fn an_alert_that_was_transferred_back_can_be_listed_again() {
+    let list = sync([line(OWN, 1, 0)]);
+    check([list.clone(), Step::Transfer(FIRST), Step::Transfer(FIRST), sync([line(OWN, 2, 1)]), list]);
+}
+
+#[test]
+fn a_put_in_another_source_leaves_the_erased_reference_free_for_other_cases() {
+    check([sync([line(OWN, 1, 0)]), Step::Erase(FIRST), Step::Put(line(RENAMED, 1, 0)), sync([line(OWN, 1, 1)])]);
+}
+
+#[test]
+fn another_bureaus_transfer_ends_no_erasure() {
+    let list = sync([line(OWN, 1, 0)]);
+    check([list.clone(), sync([line(FOREIGN, 1, 0)]), Step::Erase(FIRST), Step::Transfer(SECOND), list]);
+}
+
+#[test]
+fn a_restore_does_not_bring_an_erased_person_back_under_an_earlier_reference() {
+    let shifted = sync([line(OWN, 1, 1), line(OWN, 2, 0)]);
+    check([sync([line(OWN, 1, 0)]), shifted, Step::Erase(Name { step: 2, reference: 2 }), Step::Restore(2)]);
+}
+
+#[test]
+fn an_entry_stays_covert_after_changes_of_its_category_and_number() {
+    let missing = |reference| sync([Content { category: Category::Missing, ..line(OWN, reference, 0) }]);
+    let covert = Step::Edit(FIRST, Edit::Category(Category::Covert));
+    check([sync([line(OWN, 1, 0)]), covert, missing(1), Step::Edit(FIRST, Edit::Phone(1)), missing(2)]);
+}
+
+#[test]
+fn a_feed_works_with_gaps_in_two_lists_whose_names_the_reader_may_not_know() {
+    let without_locate = Terms { excluded: Some(Category::Locate), ..Terms::FRANCE };
+    let rejected =
+        |list| sync([Content { category: Category::Missing, barriers: barrier::BORDER_ONLY, ..line(list, 1, 0) }]);
+    check([
+        sync([line(OWN, 1, 0)]),
+        sync([line(RENAMED, 1, 0)]),
+        Step::Edit(FIRST, Edit::Narrow(barrier::POLICE_ONLY)),
+        Step::Edit(SECOND, Edit::Narrow(barrier::POLICE_ONLY)),
+        Step::Agree(Reader::France, without_locate),
+        rejected(OWN),
+        rejected(RENAMED),
+    ]);
+}
+
+#[test]
+fn a_list_does_not_free_an_alert_that_is_blocked_because_it_is_covert() {
+    let listed = line(RENAMED, 1, 0);
+    check([
+        Step::Put(Content { category: Category::Covert, ..line(OWN, 2, 0) }),
+        sync([listed]),
+        Step::Restrict { alert: Name { step: 1, reference: 2 }, kind: Kind::Blocked, whole_person: false },
+        Step::Edit(SECOND, Edit::Category(Category::Covert)),
+        sync([Content { phone: 1, ..listed }]),
+    ]);
+}
