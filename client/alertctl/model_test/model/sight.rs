@@ -42,7 +42,7 @@ impl Model {
             .filter(move |it| self.sees(reader, it) && it.start <= self.hour && !self.has_ended(&it.content))
     }
 
-    /// The candidates. Priority drops one only behind another that the same answer shows.
+    /// The candidates. Priority drops one only behind another that the same answer shows, and none for a partner.
     pub fn search(&self, reader: Reader, query: Query) -> BTreeSet<Name> {
         let mut found = Vec::from_iter(self.in_force(reader).filter(|it| query.matches(it.content.subject)));
         found.sort_by_key(|it| it.content.category);
@@ -56,7 +56,7 @@ impl Model {
                     && higher.subject.shares_number(alert.content.subject)
                     && higher.key.list.source == alert.content.key.list.source
             };
-            if !shown.iter().any(outranks) {
+            if matches!(reader, Reader::France | Reader::Germany) || !shown.iter().any(outranks) {
                 shown.push(alert);
             }
         }

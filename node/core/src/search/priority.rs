@@ -10,11 +10,13 @@ use crate::{
     state::ViewError,
 };
 
-/// Sources and countries each set their own priorities. Only its owner finds a blocked or suspended alert.
+/// Sources and countries each set their own priorities, so ours do not apply to a followed source. Only its owner finds
+/// a blocked or suspended alert.
 fn outranks(higher: &Label, lower: &Label, rules: &RuleSet) -> bool {
     rules.rank(&higher.category) < rules.rank(&lower.category)
         && !rules.are_compatible(&higher.category, &lower.category)
         && (&higher.source, &higher.owner_party) == (&lower.source, &lower.owner_party)
+        && rules.followed(&higher.source).is_none()
         && !higher.blocked
         && higher.suspended_in.is_subset(&lower.suspended_in)
 }

@@ -109,10 +109,11 @@ impl<'a> Batch<'a> {
     }
 
     /// Finds exactly the alerts that are in force at this moment, whether or not a command has applied their start or
-    /// expiry. Among those found, priority chooses.
+    /// expiry. Among those found, priority chooses. A partner gets them all, because it may hide the higher one from
+    /// its own officer.
     #[must_use]
     pub fn in_force(mut self, rules: &'a RuleSet, moment: Moment) -> Self {
-        (self.rules, self.session.moment) = (Some(rules), Some(moment));
+        (self.rules, self.session.moment) = (self.session.viewer.agreement().is_none().then_some(rules), Some(moment));
         self
     }
 

@@ -57,7 +57,7 @@ pub struct Counters {
 /// Searches under way, one after the other, of one caller on one state.
 pub struct Session<'a> {
     view: &'a dyn View,
-    viewer: &'a Viewer,
+    pub viewer: &'a Viewer,
     pub(super) labels: &'a dyn LabelSource,
     /// The viewer's, except for subject access.
     pub(super) partitions: &'static [Partition],
