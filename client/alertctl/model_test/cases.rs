@@ -84,6 +84,26 @@ fn an_entry_stays_covert_after_changes_of_its_category_and_number() {
 }
 
 #[test]
+fn a_covert_alert_keeps_its_lists_category_through_an_edit() {
+    let covert = Step::Edit(FIRST, Edit::Category(Category::Covert));
+    let again = sync([Content { warrant: Some(2), ..line(OWN, 1, 0) }]);
+    check([sync([line(OWN, 1, 0)]), covert, Step::Edit(FIRST, Edit::Warrant(Some(2))), Step::Transfer(FIRST), again]);
+}
+
+#[test]
+fn a_shifted_list_makes_only_the_right_person_covert() {
+    let (before, after) = (sync([line(OWN, 1, 0), line(OWN, 2, 1)]), sync([line(OWN, 1, 1), line(OWN, 2, 0)]));
+    check([before.clone(), Step::Edit(FIRST, Edit::Category(Category::Covert)), after, before]);
+}
+
+#[test]
+fn a_stored_entry_does_not_pass_for_an_ended_one_that_is_still_listed() {
+    let missing = Content { category: Category::Missing, ..line(OWN, 2, 0) };
+    let both = sync([line(OWN, 1, 0), line(OWN, 2, 0)]);
+    check([sync([line(OWN, 1, 0), missing]), Step::Cancel(FIRST, "revoked"), both]);
+}
+
+#[test]
 fn a_feed_works_with_gaps_in_two_lists_whose_names_the_reader_may_not_know() {
     let without_locate = Terms { excluded: Some(Category::Locate), ..Terms::FRANCE };
     let rejected =

@@ -141,7 +141,7 @@ impl<'a> Writer<'a> {
 
     /// Returns the ids of the alerts that were written, and the stored alerts whose entries have become ended ones.
     async fn write_all(&self, report: &mut Report) -> Result<(HashSet<String>, Vec<usize>), Failure> {
-        let (mut streamed, mut singles, mut ids, mut superseded) = (Vec::new(), Vec::new(), HashSet::new(), Vec::new());
+        let (mut ids, mut superseded) = (HashSet::new(), Vec::new());
         let reference = |write: Write| &self.list.entries[write.entry].reference;
         let mut settle = |write: Write, written: Written| match written {
             Ok((change, Stored { id, is_held_back, has_open_hits, damage })) => {
@@ -166,9 +166,26 @@ impl<'a> Writer<'a> {
                 }
             },
         };
-        for &write in &self.plan.writes {
+        // The store tells a new entry from a renumbered one only once it has seen the others. So the stored entries go
+        // first, and those that it holds back get a second try.
+        let (stored, mut rest): (Vec<_>, Vec<_>) = self.plan.writes.iter().copied().partition(|it| it.held.is_some());
+        let mut defer = |write, written| match written {
+            Err(Refused::HeldBack) => rest.push(write),
+            written => settle(write, written),
+        };
+        self.write_each(stored, &mut defer).await?;
+        self.write_each(rest, &mut settle).await?;
+        self.repaired.lock().iter().for_each(|errors| report.warn("left-out", format_args!("{errors}")));
+        Ok((ids, superseded))
+    }
+
+    async fn write_each(&self, writes: Vec<Write>, settle: &mut impl FnMut(Write, Written)) -> Result<(), Failure> {
+        let (mut streamed, mut singles) = (Vec::new(), Vec::new());
+        for write in writes {
             match write.held.map(|held| &self.plan.held[held]) {
-                Some(held) if held.key.reference != *reference(write) => singles.push((write, Call::Update(held))),
+                Some(held) if held.key.reference != self.list.entries[write.entry].reference => {
+                    singles.push((write, Call::Update(held)))
+                }
                 _ => streamed.push(write),
             }
         }
@@ -196,8 +213,7 @@ impl<'a> Writer<'a> {
         while let Some((write, written)) = results.next().await {
             settle(write, written?);
         }
-        self.repaired.lock().iter().for_each(|errors| report.warn("left-out", format_args!("{errors}")));
-        Ok((ids, superseded))
+        Ok(())
     }
 
     /// The change that an import made, or else the call to try next.

@@ -19,8 +19,9 @@ impl Model {
         let is_ended =
             |it: &&Decision| it.entry.content.key.reference == content.key.reference && it.entry.is_like(&content);
         let ended = Vec::from_iter(self.decisions.iter().filter(is_ended).map(|it| it.alert));
-        self.decisions
-            .retain(|it| it.entry.content.key.list.owner != content.key.list.owner || !ended.contains(&it.alert));
+        self.decisions.retain(|Decision { entry, alert, .. }| {
+            entry.is_erased || entry.content.key.list.owner != content.key.list.owner || !ended.contains(alert)
+        });
         let covert_for = Some(content.category).filter(|it| *it == Category::Covert);
         let limit = Limit { barriers: content.barriers, covert_for };
         let outcome = self.store(name, version, limit, &predecessors);

@@ -22,15 +22,14 @@ pub struct Change {
 
 impl Decision {
     /// `file` has the lines of the same sync that no alert has yet.
-    fn holds_back(&self, new: &Version, file: &[Content]) -> bool {
+    fn holds_back(&self, new: &Version, file: &[Content], is_listed_as_before: bool) -> bool {
         // A person can go missing twice. So only one line of a file can be the entry under a new number.
         let alike = Vec::from_iter(file.iter().filter(|it| self.entry.is_like(it)).map(|it| it.key));
         let is_renumbered = self.is_listed
             && alike.first().is_none_or(|first| *first == new.content.key)
             && !alike.contains(&self.listed_under);
-        let is_synced = self.entry.is_synced
-            && !alike.contains(&self.entry.content.key)
-            && (is_renumbered || new.content.key == self.listed_under);
+        let is_synced =
+            self.entry.is_synced && !is_listed_as_before && (is_renumbered || new.content.key == self.listed_under);
         Entry { is_synced, ..self.entry }.is(&new.content, new.synced.is_some())
     }
 }
@@ -43,7 +42,13 @@ impl Model {
     /// True if the bureau has ended this entry. A live alert that is the entry already goes on: it is no return.
     fn is_held_back(&self, stored: Option<&Alert>, new: &Version, file: &[Content]) -> bool {
         !stored.is_some_and(|it| it.is_entry(&new.content, false))
-            && self.decisions.iter().any(|it| it.holds_back(new, file))
+            && self.decisions.iter().any(|it| it.holds_back(new, file, self.is_listed_as_before(it, file)))
+    }
+
+    /// True if `file` has the ended alert under its own reference.
+    fn is_listed_as_before(&self, decision: &Decision, file: &[Content]) -> bool {
+        let mut entries = self.decisions.iter().filter(|it| it.alert == decision.alert).map(|it| it.entry);
+        entries.any(|it| file.iter().any(|line| line.key == decision.entry.content.key && it.is_like(line)))
     }
 
     /// Creates, updates or revives an alert, under the bureau's decisions.
@@ -61,6 +66,18 @@ impl Model {
         let live = stored.filter(|it| it.is_live());
 
         let (mut own, mut limit_before) = stored.map(|it| (it.limit, it.limit_before)).unwrap_or_default();
+        // A limit does not pass to a stranger under the same reference. It waits for its subject.
+        let is_stranger = |alert: &&Alert| {
+            alert.limit_for.iter().chain([&alert.entry()]).all(|it| !it.content.subject.is_same(line.subject))
+        };
+        let set_aside = live.filter(|it| it.limit != Limit::default()).filter(is_stranger).map(|it| {
+            (own, limit_before) = Default::default();
+            (it.limit, [&it.limit_for[..], &[it.entry()]].concat())
+        });
+        let is_found = |(_, entries): &(Limit, Vec<Entry>)| {
+            entries.iter().any(|it| it.is(&line, is_synced) && !live.is_some_and(|live| live.was(it)))
+        };
+        let (found, waiting): (Vec<_>, Vec<_>) = self.set_aside.iter().cloned().partition(is_found);
         let returns = |it: &mut (Content, Limit)| it.0.category == line.category && it.0.subject.is_same(line.subject);
         let is_alike = live.is_some_and(|it| {
             (it.content.subject, it.content.category, it.synced.is_some()) == (line.subject, line.category, is_synced)
@@ -70,12 +87,10 @@ impl Model {
         // A list that shifts its numbers moves an entry to another alert.
         let gives_limit = |donor: &&Alert| match live {
             None => donor.limit_for.iter().chain([&donor.entry()]).any(|it| it.is(&line, is_synced)),
-            Some(live) => donor
-                .limit_for
-                .iter()
-                .any(|it| it.is(&line, is_synced) && !it.is(&live.as_listed(), live.synced.is_some())),
+            Some(live) => donor.limit_for.iter().any(|it| it.is(&line, is_synced) && !live.was(it)),
         };
         let mut limit = self.donors(name, &line, false).filter(gives_limit).map(|it| it.limit).fold(own, Limit::join);
+        limit = found.iter().map(|it| it.0).fold(limit, Limit::join);
         let has_gained = limit != own;
         // The manual does not say whether an alert that the bureau made covert was the entry of its duplicate before.
         let has_more = |it: &Alert| {
@@ -89,7 +104,10 @@ impl Model {
         version.content = content;
         self.is_undecided |= is_undecided;
         let outcome = self.store(name, version, limit, &predecessors);
+        let is_set_aside = set_aside.is_some();
+        self.set_aside = waiting.into_iter().chain(set_aside).collect();
         let alert = self.alert(name);
+        alert.limit_for.retain(|_| !is_set_aside);
         alert.limit_before = limit_before;
         alert.limit_for.extend(has_gained.then_some(alert.entry()));
         outcome
@@ -169,12 +187,11 @@ impl Model {
         let (is_single, is_new) =
             (file.len() == 1, |line: &&Content| !self.holder(line.key).is_some_and(|it| it.is_entry(line, true)));
         let file = &Vec::from_iter(file.iter().filter(is_new).copied());
-        // The manual does not say which of two new numbers is the entry that has had a third. And a known fault: if another
-        // alert has the entry's own number, the sync may write that line last, and then holds both back.
+        // The manual does not say which of two new numbers is the entry that has had a third.
         self.is_undecided |= self.decisions.iter().any(|it| {
             let own = it.entry.content.key;
             let alike = Vec::from_iter(file.iter().filter(|line| it.entry.is_like(line)).map(|line| line.key));
-            alike.len() > 1 && if alike.contains(&own) { self.holder(own).is_some() } else { it.listed_under != own }
+            alike.len() > 1 && !alike.contains(&own) && it.listed_under != own
         });
         let (mut rejected, mut held_back, mut outcome) = (Vec::new(), Vec::new(), Outcome::Done);
         let mut lines = lines;
@@ -183,6 +200,7 @@ impl Model {
             self.has_ended(it)
                 && self.is_held_back(self.holder(it.key), &Version { content: **it, synced: Some(**it) }, file)
         }));
+        lines.sort_by_key(|line| self.holder(line.key).is_none());
         for &line in &lines {
             if self.holder(line.key).is_some_and(|it| it.synced == Some(line)) {
                 continue;
@@ -209,10 +227,12 @@ impl Model {
         if !is_partial && rejected.len() <= usize::from(!is_single) {
             self.gaps.remove(&list);
         }
-        for decision in self.decisions.iter_mut().filter(|it| it.entry.content.key.list == list) {
+        let as_before = Vec::from_iter(self.decisions.iter().map(|it| self.is_listed_as_before(it, file)));
+        let decisions = self.decisions.iter_mut().zip(as_before);
+        for (decision, as_before) in decisions.filter(|it| it.0.entry.content.key.list == list) {
             let line = held_back
                 .iter()
-                .rfind(|line| decision.holds_back(&Version { content: **line, synced: Some(**line) }, file));
+                .rfind(|line| decision.holds_back(&Version { content: **line, synced: Some(**line) }, file, as_before));
             decision.listed_under = line.map_or(decision.listed_under, |it| it.key);
             decision.is_listed = line.is_some() || decision.is_listed && is_partial;
         }

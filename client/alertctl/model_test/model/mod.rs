@@ -46,7 +46,7 @@ impl Limit {
         let allow = if is_own { barrier::ALLOW } else { 0 };
         self.barriers = (self.barriers | added | allow) & after.barriers;
         if before.category != after.category {
-            self.covert_for = (after.category == Category::Covert).then_some(before.category);
+            self.covert_for = self.covert_for.or(Some(before.category)).filter(|_| after.category == Category::Covert);
         }
     }
 
@@ -119,6 +119,11 @@ impl Alert {
     /// The content with the category that its list gives it.
     fn as_listed(&self) -> Content {
         Content { category: self.limit.covert_for.unwrap_or(self.content.category), ..self.content }
+    }
+
+    /// True if it is that entry already, under either of its categories.
+    fn was(&self, entry: &Entry) -> bool {
+        [self.as_listed(), self.content].iter().any(|it| entry.is(it, self.synced.is_some()))
     }
 
     /// Its latest entry, and the earlier ones on the same subject that its limit was set for.
@@ -211,6 +216,8 @@ pub struct Model {
     pub alerts: BTreeMap<Name, Alert>,
     pub orders: Vec<Order>,
     decisions: Vec<Decision>,
+    /// The limits of subjects that a list has replaced by others, with the entries that they were set for.
+    set_aside: Vec<(Limit, Vec<Entry>)>,
     references: BTreeMap<Key, Reference>,
     runs: BTreeMap<StepId, Vec<lists::Change>>,
     /// The changes of runs that were undone.
@@ -336,9 +343,7 @@ impl Model {
         alert.limit.follow(&before.content, &alert.content);
         if alert.limit == Limit::default() {
             alert.limit_for.clear();
-        } else if alert.limit != limit
-            || limit.covert_for.is_some() && before.content.category == alert.content.category
-        {
+        } else if alert.limit != limit {
             alert.limit_for.push(before);
         }
         alert.limit_before.take_if(|_| alert.limit != limit);

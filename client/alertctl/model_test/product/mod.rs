@@ -234,7 +234,8 @@ impl Product {
                 return client.revert(request).await.map(written);
             }
             Step::Restrict { kind, whole_person, .. } => {
-                let restriction = Some(pb::Restriction { whole_person, ..restriction(kind) });
+                let restriction =
+                    Some(pb::Restriction { whole_person: whole_person.then_some(true), ..restriction(kind) });
                 client.restrict(pb::RestrictRequest { context, alert_id, expected_version, restriction }).await?
             }
             Step::Lift(_, kind) => {

@@ -46,6 +46,46 @@ fn names(forms: &[pb::NameForm], spelling: Spelling<'_>) -> impl Iterator<Item =
     })
 }
 
+fn identities(alert: &pb::Alert) -> impl Iterator<Item = &pb::Identity> {
+    let all = alert.identities.iter().filter(|_| !is_about_an_object(alert)).flat_map(|it| &it.identities);
+    all.filter(|it| is_own(it))
+}
+
+fn is_own(identity: &pb::Identity) -> bool {
+    identity.kind.as_ref().is_none_or(|kind| kind.value != "misused")
+}
+
+fn is_full(date: &pb::BirthDate) -> bool {
+    // Registers write these days for an unknown one.
+    date.year > Some(1901) && date.month.zip(date.day).is_some_and(|day| !matches!(day, (1 | 7, 1) | (12, 31)))
+}
+
+/// Each name by its sound, with a full date of birth. A corrected spelling keeps these keys.
+pub(crate) fn sounds(alert: &pb::Alert) -> BTreeSet<SubjectKey> {
+    let mut keys = BTreeSet::new();
+    for identity in identities(alert) {
+        for name in names(&identity.names, &|word| word.skeleton()) {
+            let dates = identity.birth_dates.iter().filter(|it| is_full(it));
+            keys.extend(dates.map(|it| hash((&name, it.year, it.month, it.day))));
+        }
+    }
+    keys
+}
+
+/// True if each record has at least two names, dates of birth or numbers, and they share none. No correction of a
+/// record does that.
+pub(crate) fn are_unrelated(one: &pb::Alert, other: &pb::Alert) -> bool {
+    let [one, other] = [one, other].map(|alert| {
+        let mut marks = BTreeSet::from_iter(of_subject(alert, SHIPPED[0]).iter().map(|it| hash(&it.number)));
+        for identity in identities(alert) {
+            marks.extend(names(&identity.names, &|word| word.skeleton()).map(hash));
+            marks.extend(identity.birth_dates.iter().map(|it| hash((it.year, it.month, it.day))));
+        }
+        marks
+    });
+    one.len().min(other.len()) >= 2 && one.is_disjoint(&other)
+}
+
 impl SubjectKeys {
     fn parts(&self) -> impl Iterator<Item = &SubjectKey> {
         self.identifying.iter().filter(|it| **it != self.whole || self.identifying.len() == 1)
@@ -87,16 +127,13 @@ impl SubjectKeys {
         }
         if let Some(section) = alert.identities.as_ref().filter(|_| !is_about_an_object(alert)) {
             for identity in &section.identities {
-                let is_own = identity.kind.as_ref().is_none_or(|kind| kind.value != "misused");
+                let is_own = is_own(identity);
                 for name in names(&identity.names, spelling).map(hash) {
                     add(hash(("name", is_own, name)), false);
                     for date in &identity.birth_dates {
-                        // Registers write these days for an unknown one.
-                        let is_full = date.year > Some(1901)
-                            && date.month.zip(date.day).is_some_and(|day| !matches!(day, (1 | 7, 1) | (12, 31)));
                         add(
                             hash(("born", is_own, name, date.year, date.month, date.day, date.year_to)),
-                            is_own && is_full,
+                            is_own && is_full(date),
                         );
                     }
                 }

@@ -25,9 +25,9 @@ use crate::{
     codec, pb,
 };
 
-const FOR_NEW_ALERT: &str = "a new alert in this category needs two officers: create it as a draft \
+const FOR_NEW_ALERT: &str = "a new alert with this category or action needs two officers: create it as a draft \
     ('alertctl put --draft'), submit it, and have another officer approve it";
-const FOR_CHANGE: &str = "a change of subject or action in this category needs two officers: draft the change \
+const FOR_CHANGE: &str = "with this category or action, a change of subject or action needs two officers: draft the change \
     ('alertctl put --draft --expected-version N'), submit it, and have another officer approve it";
 const FOR_FLAG: &str = "this category needs two officers, so a flag cannot substitute a coercive action; choose a \
     milder one, or draft a change of the alert's own action";

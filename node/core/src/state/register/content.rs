@@ -15,11 +15,13 @@ use crate::{
         AlertId,
         lifecycle::{Step, is_over, transition},
         limits::{Disjoint, Limits},
+        rules::lists,
         sections, with_section,
     },
     limits,
     mutants::SightMutant,
     pb,
+    search::subject_keys::are_unrelated,
     state::{
         ViewError,
         alerts::{self, Loaded},
@@ -62,6 +64,8 @@ pub(in crate::state) struct Decided {
     entry: Option<Entry>,
     /// The entry as the former owner had it, if the bureau has transferred the alert.
     transferred: Option<Entry>,
+    /// The limits of the subject that a list has replaced.
+    set_aside: Option<Entry>,
     /// The ended alerts whose entries it has taken over.
     taken: Vec<AlertId>,
     /// An alert from which it has got a copy.
@@ -132,7 +136,6 @@ impl Decided {
         };
         if is_transfer {
             this.transferred = (author == Author::Bureau && !is_draft).then(|| entry.clone());
-            this.transferred.iter_mut().zip(last).for_each(|(it, last)| it.mark_stored(last, rules));
             (entry.owner, entry.references) = (owner, BTreeSet::new());
         }
         let former = entry.latest.clone();
@@ -147,6 +150,14 @@ impl Decided {
             // An alert that stays the entry it was does not return, even if the bureau has ended its duplicate.
             if author != Author::Bureau && step.caller.is_some() && (is_entering || !entry.is_entry_of(&form)) {
                 ends::hold_back(step, &mut others, &form)?;
+            }
+            if author != Author::Bureau
+                && !is_entering
+                && !entry.limits.is_empty()
+                && entry.decided.iter().all(|it| !form.has_subject(&it.subjects))
+                && last.is_some_and(|it| are_unrelated(it, alert))
+            {
+                this.set_aside = Some(entry.set_limits_aside());
             }
             let meeting =
                 Meeting { alert, form: &form, former: (!is_entering).then_some(&former), author, is_transfer };
@@ -192,12 +203,13 @@ impl Decided {
             if entry.limits != limits {
                 entry.mark_decided(&former);
                 entry.limits_before = None;
-            } else if former.category != form.category && last.map(category_of) == Some(category_of(alert)) {
-                // The officer has edited a covert record. Its list goes on with the other category.
-                entry.mark_decided(&former);
             }
         }
-        entry.follow(form);
+        let stored = rules.resolve(lists::CATEGORY, category_of(alert));
+        let listed = former.categories().filter(|_| author != Author::List).map(String::as_str);
+        let other = [stored].into_iter().chain(listed).find(|it| *it != form.category);
+        let other_category = other.filter(|_| entry.limits.is_covert()).map(str::to_owned);
+        entry.follow(Form { other_category, ..form });
         entry.written_in = Some(version);
         let restrictions = orders::materialise(&entry, restrictions);
         check_length(&restrictions, limits::RESTRICTIONS_MAX, limits::LIFE_BYTES_MAX, orders::TOO_MANY)?;
@@ -258,6 +270,7 @@ impl Decided {
                     own.limits_before = own.limits_before.take().or(former.map(|it| (it.clone(), before)));
                     own.mark_decided(form);
                 }
+                self.taken.extend(other.is_set_aside.then_some(id));
             }
             if is_successor {
                 own.references.extend(other.references);
@@ -296,6 +309,7 @@ impl Decided {
         self.inherited.note(step.writer, id)?;
         let Some(entry) = self.entry else { return Ok(()) };
         self.transferred.map(|it| ends::note_transfer(step, id, it, &entry.owner)).transpose()?;
+        self.set_aside.map(|it| ends::keep_aside(step, id, it)).transpose()?;
         let mut copied_from = self.copied_from;
         for other in self.taken {
             copied_from = copied_from.or(reviews::read(step.writer.view(), other)?.and_then(|it| it.blocked_like));

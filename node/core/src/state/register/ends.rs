@@ -104,7 +104,6 @@ pub(in crate::state) fn note_cancellation(
     reason: &str,
 ) -> Result<(), ViewError> {
     let mut entry = Entry::read(step.writer.view(), id)?.unwrap_or_else(|| Entry::new(last, step.rules));
-    entry.mark_stored(last, step.rules);
     let kind = if ["error", "duplicate"].contains(&reason) { EndKind::Discarded } else { EndKind::Closed };
     end(&mut entry, kind, step.writer.meta.revision);
     entry.store(step.writer, id)
@@ -123,7 +122,7 @@ pub(super) fn note_transfer(
 ) -> Result<(), ViewError> {
     // A return ends the earlier transfer.
     Entry::default().store(step.writer, transfer_id(to, id))?;
-    // The limits keep the earlier forms, among them the list's category of an alert that the bureau made covert.
+    // The limits keep the earlier forms.
     let Entry { owner, latest, decided, references, limits, .. } = former;
     let (id, mut entry) =
         (transfer_id(&owner, id), Entry { owner, latest, decided, references, limits, ..Entry::default() });
@@ -132,13 +131,23 @@ pub(super) fn note_transfer(
     keep_until(step, id, entry, until_ms)
 }
 
-/// Ends the decisions about an alert, which another one has taken over.
+/// Keeps the limits that the alert `of` had for its former subject, for one history period.
+pub(super) fn keep_aside(step: &mut Context<'_, '_>, of: AlertId, entry: Entry) -> Result<(), ViewError> {
+    let id = AlertId::from_bytes(hash((of, step.writer.meta.revision)));
+    let until_ms = history_until(&pb::Alert::default(), step.rules, step.now_ms());
+    keep_until(step, id, entry, until_ms)
+}
+
+/// Ends the decisions about an alert, which another one has taken over. An erasure still holds once that one has ended.
 pub(super) fn note_takeover(step: &mut Context<'_, '_>, id: AlertId) -> Result<(), ViewError> {
+    let entry = Entry::read(step.writer.view(), id)?.unwrap_or_default();
+    if entry.end.as_ref().is_some_and(|it| it.kind == EndKind::Erased) {
+        return Entry { restrictions: Vec::new(), limits: Default::default(), ..entry }.store(step.writer, id);
+    }
     let is_gone = step.writer.get(Family::Alerts, id.as_bytes())?.is_none();
     // A reference that leads to neither an alert nor an entry counts as erased before feature version 6, and holds every
     // line back. So an entry stays that matches no content.
-    let Entry { owner, references, end, .. } =
-        Entry::read(step.writer.view(), id)?.filter(|_| is_gone).unwrap_or_default();
+    let Entry { owner, references, end, .. } = Some(entry).filter(|_| is_gone).unwrap_or_default();
     Entry { owner, references, end, ..Entry::default() }.store(step.writer, id)
 }
 
@@ -167,7 +176,6 @@ pub(in crate::state) fn note_erasure(
     let entry = Entry::read(step.writer.view(), id)?.or_else(|| last.as_ref().map(|it| Entry::new(it, step.rules)));
     let Some(mut entry) = entry else { return Ok(()) };
     entry.forget_texts();
-    last.iter().for_each(|it| entry.mark_stored(it, step.rules));
     // The owner of a followed alert decides whether it returns.
     if !last.map_or(Ok(false), |it| came_from_feed(step.writer.view(), id, &it))? {
         end(&mut entry, EndKind::Erased, step.writer.meta.revision);

@@ -38,6 +38,8 @@ pub(super) struct Entry {
     pub limits: Limits,
     /// Its content and limits before a change brought it the limits of another alert.
     pub limits_before: Option<(Form, Limits)>,
+    /// It has no alert, and only keeps limits until a list has their subject again.
+    pub is_set_aside: bool,
     pub end: Option<End>,
     /// The last versions that got content, a restriction from elsewhere or limits, and that lost a restriction which
     /// stays for another subject.
@@ -196,13 +198,6 @@ impl Entry {
         }
     }
 
-    /// For an alert that the bureau ends. Its record can be covert, although its latest content was not.
-    pub fn mark_stored(&mut self, last: &pb::Alert, rules: &RuleSet) {
-        if self.limits.is_covert() {
-            self.mark_decided(&Form::of(last, rules));
-        }
-    }
-
     /// The restrictions that hold now or later.
     pub fn standing(&self, now_ms: u64) -> impl Iterator<Item = &Held> {
         self.restrictions.iter().filter(move |it| !is_over(&it.restriction, now_ms))
@@ -211,7 +206,8 @@ impl Entry {
     /// True if `new` is the same case as the `known` form of this entry, under its reference or one that replaces it.
     fn continues(&self, known: &Form, new: &Form) -> bool {
         let has_reference = new.reference.is_some_and(|it| self.references.contains(&it));
-        let has_subject = if known.subjects.is_empty() { has_reference } else { new.has_subject(&known.subjects) };
+        let has_subject = new.has_subject(&known.subjects)
+            || has_reference && (known.subjects.is_empty() || !known.sounds.is_disjoint(&new.sounds));
         let is_renumbered = match self.end.as_ref().map(|it| it.kind) {
             Some(EndKind::Discarded) => false,
             Some(EndKind::Erased) => known.has_warrant || known.source == new.source,
@@ -220,7 +216,7 @@ impl Entry {
             }
         };
         has_subject
-            && known.category == new.category
+            && known.categories().any(|it| new.categories().any(|other| it == other))
             && known.case.is_none_or(|case| Some(case) == new.case)
             && (self.has_reference_of(new) || is_renumbered)
     }
@@ -250,6 +246,21 @@ impl Entry {
         }
     }
 
+    /// Takes its limits out, for a list that has put another subject under its reference.
+    pub fn set_limits_aside(&mut self) -> Self {
+        let (limits, mut decided) = (std::mem::take(&mut self.limits), std::mem::take(&mut self.decided));
+        decided.push(self.latest.clone());
+        self.limits_before = None;
+        Self {
+            owner: self.owner.clone(),
+            latest: self.latest.clone(),
+            decided,
+            limits,
+            is_set_aside: true,
+            ..Self::default()
+        }
+    }
+
     /// Removes the free texts, which can name a person or a case.
     pub fn forget_texts(&mut self) {
         self.restrictions.iter_mut().for_each(|it| it.restriction = terms(&it.restriction));
@@ -257,7 +268,7 @@ impl Entry {
 
     /// Removes the hashes of the subject. The decisions then reach the alert's references alone.
     pub fn forget_subjects(&mut self) {
-        self.decided.iter_mut().chain([&mut self.latest]).for_each(|it| it.subjects.clear());
+        self.decided.iter_mut().chain([&mut self.latest]).for_each(|it| (it.subjects, it.sounds) = Default::default());
         self.restrictions.retain(|it| !it.is_detached());
         self.limits_before = None;
         for held in &mut self.restrictions {
@@ -282,7 +293,7 @@ impl Entry {
         let of_reach =
             |(held, reach): (&Held, &'_ Reach)| held.restriction.whole_person() || !reach.whole_sources.is_empty();
         let reaches = || self.restrictions.iter().filter_map(|held| Some((held, held.reach()?)));
-        let named = self.forms().map(|it| &it.category).chain(reaches().map(|it| &it.1.category));
+        let named = self.forms().flat_map(Form::categories).chain(reaches().map(|it| &it.1.category));
         named.map(String::as_str).chain(reaches().any(of_reach).then_some(ANY_CATEGORY))
     }
 

@@ -8,7 +8,7 @@ use super::entry;
 use crate::{
     alert::{Label, RuleSet, Viewer, rules::lists, time::field_ms},
     pb,
-    search::subject_keys::{SubjectKey, SubjectKeys, hash},
+    search::subject_keys::{SubjectKey, SubjectKeys, hash, sounds},
     state::{
         View, ViewError,
         context::owner_of,
@@ -61,12 +61,16 @@ pub(super) struct Form {
     /// In upper case.
     pub source: String,
     pub category: String,
+    /// An alert that the bureau made covert has that category, and the one in its list. This is the other of the two.
+    pub other_category: Option<String>,
     /// The reference with its owner and source. It is an index key.
     pub reference: Option<Key>,
     /// The reference alone, which a renamed source keeps.
     pub bare_reference: Option<Key>,
     /// Empty once the alert's history is gone.
     pub subjects: BTreeSet<SubjectKey>,
+    /// They identify the subject only under the same reference, and go with `subjects`.
+    pub sounds: BTreeSet<SubjectKey>,
     /// The warrant, or without one the dates of the decision and the start. `None` if it is not known.
     pub case: Option<Key>,
     pub has_warrant: bool,
@@ -82,14 +86,20 @@ impl Form {
         let dates = [decision.map(|it| &it.decided_at), core.map(|it| &it.valid_from)].map(|it| it.and_then(field_ms));
         Self {
             category: rules.resolve(lists::CATEGORY, category_of(alert)).into(),
+            other_category: None,
             reference: scope.reference_key(alert, rules),
             bare_reference: source.filter(|it| !it.reference.is_empty()).map(|it| hash(&it.reference)),
             subjects: SubjectKeys::in_any_spelling(alert),
+            sounds: sounds(alert),
             case: Some(if warrant.is_empty() { hash(dates) } else { hash(&warrant) }),
             has_warrant: !warrant.is_empty(),
             is_synchronised: digest(alert).is_some(),
             source: scope.source,
         }
+    }
+
+    pub fn categories(&self) -> impl Iterator<Item = &String> {
+        [&self.category].into_iter().chain(&self.other_category)
     }
 
     pub fn has_subject(&self, subjects: &BTreeSet<SubjectKey>) -> bool {

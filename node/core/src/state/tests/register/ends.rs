@@ -35,8 +35,27 @@ fn an_ended_entry_is_held_back_and_a_new_case_is_not() {
         store.run(create_alert(2, &first())).unwrap();
         store.load(&[(9, synced(first()))]);
         store.unlist(2).unwrap();
-        store.run(create_alert(3, &synced(first()))).unwrap();
-        assert_eq!(read_source(&store.view, &first()).unwrap(), Some(id(3)), "the bureau has taken it up again");
+        // The bureau has taken it up again, but no list ever brings back what was erased.
+        let is_erased = matches!(end(1), Command::Erase { .. });
+        assert_eq!(is_held_back(store.run(create_alert(3, &synced(first())))), is_erased);
+        assert_eq!(read_source(&store.view, &first()).unwrap(), (!is_erased).then(|| id(3)));
+    }
+}
+
+#[test]
+fn a_corrected_spelling_is_held_back_and_a_twin_is_not() {
+    let named = |name: &str| {
+        let mut alert = entry(1, 1);
+        identity(&mut alert).documents.clear();
+        identity(&mut alert).names[0].parts[0].text = name.into();
+        alert
+    };
+    for end in [cancel, erase] {
+        let mut store = Store::current();
+        store.load(&[(1, named("Philippa"))]);
+        store.run(end(1)).unwrap();
+        assert!(is_held_back(store.run(line(2, &named("Filipa")))));
+        assert_eq!(store.run(line(2, &named("Rosalind"))).unwrap().outcome, Outcome::Created);
     }
 }
 

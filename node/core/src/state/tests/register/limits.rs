@@ -67,13 +67,26 @@ fn a_list_widens_only_what_it_has_narrowed_itself() {
 #[test]
 fn a_limit_follows_its_subject_when_the_list_shifts_its_numbers() {
     let mut store = Store::current();
-    let other = |reference| synced(with(entry(reference, 2), |it| *it = open(reference).core.unwrap()));
+    let other = |reference| {
+        let mut alert = with(entry(reference, 2), |it| *it = open(reference).core.unwrap());
+        identity(&mut alert).birth_dates[0].year = Some(1951);
+        synced(alert)
+    };
     store.load(&[(1, synced(open(1))), (2, other(2))]);
     store.edit_core(1, NARROWING[0]);
     store.load(&[(9, other(1)), (9, synced(open(2)))]);
-    assert!(store.label(2).deny.contains("FR"));
+    assert_eq!([1, 2].map(|it| store.label(it).deny.contains("FR")), [false, true]);
     store.load(&[(9, other(2)), (9, synced(open(1)))]);
     assert_eq!([1, 2].map(|it| store.label(it).deny.contains("FR")), [true, false]);
+}
+
+#[test]
+fn a_limit_stays_through_a_new_name_and_number() {
+    let mut store = Store::current();
+    store.load(&[(1, open(1))]);
+    store.edit_core(1, NARROWING[0]);
+    store.load(&[(9, with(entry(1, 2), |it| *it = open(1).core.unwrap()))]);
+    assert!(store.label(1).deny.contains("FR"));
 }
 
 #[test]

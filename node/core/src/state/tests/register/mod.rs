@@ -30,6 +30,10 @@ fn with(mut alert: pb::Alert, change: impl FnOnce(&mut pb::Core)) -> pb::Alert {
     alert
 }
 
+fn identity(alert: &mut pb::Alert) -> &mut pb::Identity {
+    &mut alert.identities.as_mut().unwrap().identities[0]
+}
+
 fn under_warrant(alert: pb::Alert, reference: &str) -> pb::Alert {
     with(alert, |it| it.decision = Some(pb::DecisionReference { reference: reference.into(), ..Default::default() }))
 }
