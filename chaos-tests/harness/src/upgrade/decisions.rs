@@ -50,7 +50,12 @@ pub(super) async fn fill(release: &Release, cluster: &LocalCluster) -> anyhow::R
 
     let alert_id = create(&bureau, person(REVERTED, SOURCE)).await?.alert_id;
     edit(&bureau, &alert_id, |core| core.offences[0].description = "a mistake".into()).await?;
-    bureau.revert(pb::RevertRequest { alert_id, expected_version: 2, to_version: 1, ..Default::default() }).await?;
+    let revert = pb::RevertRequest { alert_id: alert_id.clone(), to_version: 1, ..Default::default() };
+    bureau.revert(pb::RevertRequest { expected_version: 2, ..revert.clone() }).await?;
+    if cluster.client("operator")?.admin().versions().await?.feature_version >= 6 {
+        cancel(&bureau, alert_id).await?;
+        bureau.revert(pb::RevertRequest { expected_version: 4, revive: true, ..revert }).await?;
+    }
 
     fill_lists(release, cluster).await?;
     let persons = [OUTRANKED, SCHEDULED, BLOCKED_TWICE, BLOCKED_AFTER_END, REVERTED].into_iter();

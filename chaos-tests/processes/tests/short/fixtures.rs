@@ -50,8 +50,8 @@ use crate::{
     stage::{LIMIT, bureau},
 };
 
-/// The storage layout and feature version of each fixture: releases 0.1.0, 0.2.0, 0.3.0, none, 0.4.0 and 0.5.0.
-const FORMATS: [(u32, u32); 6] = [(5, 0), (5, 2), (6, 3), (7, 3), (8, 4), (8, 5)];
+/// The storage layout and feature version of each fixture: releases 0.1.0, 0.2.0, 0.3.0, none, 0.4.0, 0.5.0 and 0.6.0.
+const FORMATS: [(u32, u32); 7] = [(5, 0), (5, 2), (6, 3), (7, 3), (8, 4), (8, 5), (8, 6)];
 /// The key prefix of the register of restrictions in feature version 5. An alert id follows.
 const REGISTER: &str = "restrictions of alerts/";
 
@@ -217,13 +217,37 @@ async fn applied_batches(node: &Stopped) -> Vec<Batch> {
 
 /// Adds the name of `command` and of each command inside it.
 fn add_names(command: &command::Command, names: &mut BTreeSet<String>) {
-    use command::Command::{Audited, Group, InRun, Prepared};
+    use command::Command::{Audited, Group, InRun, Ordered, Prepared, PreparedWithKeys};
     let name = format!("{command:?}").replace("Site(", "Site.");
     names.insert(name.chars().take_while(|it| it.is_alphabetic() || *it == '.').collect());
     match command {
-        Audited { command, .. } | InRun { command, .. } | Prepared { command, .. } => add_names(command, names),
+        Audited { command, .. }
+        | InRun { command, .. }
+        | Ordered { command, .. }
+        | Prepared { command, .. }
+        | PreparedWithKeys { command, .. } => add_names(command, names),
         Group { commands } => commands.iter().for_each(|it| add_names(it, names)),
         _ => {}
+    }
+}
+
+async fn assert_has_commands(node: &Stopped, commands: &str) {
+    let mut names = BTreeSet::new();
+    for proposal in applied_batches(node).await.iter().flat_map(|it| &it.proposals) {
+        add_names(&proposal.command, &mut names);
+    }
+    for command in commands.split(' ') {
+        assert!(names.contains(command), "the log has no {command}: {names:?}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_fixture_of_feature_version_6_has_its_commands_and_its_register() {
+    let (_cluster, _, node) = open(&fixtures().nth(6).unwrap());
+    assert_has_commands(&node, "RestrictAll Revive NoteSync Ordered PreparedWithKeys").await;
+    let view = node.state().unwrap().read().unwrap();
+    for prefix in ["decisions about/", "restricted alerts/", "decision index/", "decided categories/"] {
+        assert!(!entries(&view, Family::Sources, prefix).is_empty(), "the state has no key '{prefix}'");
     }
 }
 
@@ -232,15 +256,9 @@ async fn the_fixture_of_0_5_0_has_every_command_and_key_of_feature_version_5() {
     let (_cluster, expected, node) = open(&fixtures().nth(5).unwrap());
     assert_eq!(expected.written_by, "alertd 0.5.0 (d983697)");
 
-    let mut names = BTreeSet::new();
-    for proposal in applied_batches(&node).await.iter().flat_map(|it| &it.proposals) {
-        add_names(&proposal.command, &mut names);
-    }
     let commands = "Revert PutApprovalRule DraftChange PutCaller PutOfficerPolicy AcknowledgeWarnings Prepared Group \
         AcceptAuditGap NameOfficer Site.PutMaxAge Site.Drain Site.Demote Site.ReportRecheck Site.ReportUnchecked";
-    for command in commands.split(' ') {
-        assert!(names.contains(command), "the log has no {command}: {names:?}");
-    }
+    assert_has_commands(&node, commands).await;
 
     // The key "unregistered restrictions" exists only while a state of feature version 4 is migrated.
     let sources = [REGISTER, "restriction index/", "restricted scopes/", "draft changes/"];
