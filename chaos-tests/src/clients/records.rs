@@ -55,10 +55,10 @@ impl Person {
         NAMES[self.0 as usize]
     }
 
-    /// Year, month and day: no two are alike.
+    /// Year, month and day: no two are alike. Registers write 1 July for an unknown day, so it identifies nobody, and a
+    /// restriction changes only its own alert, as the history checker assumes.
     fn born(self) -> (u32, u32, u32) {
-        let number = self.0 as u32;
-        (1941 + 5 * number, 1 + number, 3 + 2 * number)
+        (1941 + 5 * self.0 as u32, 7, 1)
     }
 
     fn is_put_into(self, identity: &mut pb::Identity) {

@@ -54,6 +54,8 @@ async fn a_mistaken_import_or_sync_is_shown_limited_and_undone_through_a_followe
     crate::encrypted_backup::erase(&cluster, found["sources"][0]["candidates"][0]["alertId"].as_str().unwrap()).await;
     says(bureau(&["import", "--check", &erased]), 0, "an import would REJECT");
 
+    // A sync cancels only what a sync has written.
+    bureau(&["sync", &list(&desk, &[(1, "Harrowgill"), (3, "Oxenbourne")]), "--source", "UK"]).shows(&["updated"]);
     let sync = ["sync", &list(&desk, &[(4, "Quillfeather")]), "--source", "UK", "--yes"];
     desk.run("policy", &["rules", "limit", "1"]);
     says(bureau(&[&sync[..], &["--dry-run"]].concat()), 0, "would be REFUSED");
@@ -91,7 +93,8 @@ async fn an_undo_names_the_alert_that_it_spares_and_the_command_that_repairs_it(
     let undone = bureau(&["undo", mistaken.split_whitespace().last().unwrap(), "--yes"]);
     let undone = undone.shows(&["M/1: ", "Sampleton", "before the run: ", "Harrowgill"]);
     let command = Vec::from_iter(undone.data.split_once("alertctl ").unwrap().1.split_whitespace());
-    assert_eq!((undone.code, bureau(&command).code), (5, 0));
+    assert_eq!(undone.code, 5);
+    says(bureau(&command), 5, "HELD_BACK");
     bureau(&["get", &only_id(&desk)]).shows(&["Harrowgill", "BLOCKED"]);
 }
 
@@ -107,7 +110,7 @@ async fn an_entry_that_is_off_its_list_for_a_day_stays_blocked_until_the_bureau_
     assert_eq!(sync(&[(2, "Sampleton")], "--yes").json()["cancelled"], 1);
     says(desk.run("bureau", &["import", "--check", &list(&desk, &[(3, "Harrowgill")])]), 0, "hold back 1 of");
     for flag in ["--dry-run", "--yes"] {
-        let ran = says(sync(&[(1, "Harrowgill"), (2, "Sampleton")], flag), 0, "hold back 1 of");
+        let ran = says(sync(&[(1, "Harrowgill"), (2, "Sampleton")], flag), 5, "hold back 1 of");
         assert_eq!(ran.json()["references"]["heldBack"][0], "M/1");
     }
     assert!(!is_shown());
@@ -134,7 +137,7 @@ async fn an_undo_first_lists_the_open_hits_whose_reporters_it_notifies() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_old_id_of_a_renumbered_entry_is_refused_and_naming_the_new_one_is_audited() {
+async fn a_block_on_the_old_id_of_a_renumbered_entry_reaches_the_new_one_and_naming_it_is_audited() {
     let cluster = LocalCluster::builder().nodes(1).start().await.unwrap();
     let desk = Desk::new(&cluster);
     until_shown(&desk, "bureau", "restrictions", "RESTRICTION").await;
@@ -144,7 +147,7 @@ async fn the_old_id_of_a_renumbered_entry_is_refused_and_naming_the_new_one_is_a
         all["records"][reference as usize - 1]["info"]["id"].as_str().unwrap().to_owned()
     });
     let restrict = ["restrict", &old, "--kind", "blocked", "--requested-by", "Court", "--decision", "Order"];
-    says(desk.run("bureau", &restrict), 1, &format!("restrict them first: {new}"));
+    says(desk.run("bureau", &restrict), 0, &format!("{new} (ALSO_RESTRICTED)"));
     desk.run("auditor", &["audit", "who-saw", &new]).shows(&["  restrict "]);
-    [new, old].iter().for_each(|id| block(&desk, id));
+    desk.run("bureau", &["get", &new]).shows(&["BLOCKED"]);
 }

@@ -121,8 +121,11 @@ async fn every_format_is_stored_under_any_source_name() {
     }
     officer(desk, &["search", "number", "QB2000005"]).shows(&["NOT FULLY SEARCHED", "D is unavailable"]);
     assert_eq!(bureau(desk, &["sources", "forget", "D", "--yes"]).code, 0);
-    let cut = bureau(desk, &["sync", "--source", "D", &sample("interpol/red-list-cut.json"), "--partial"]);
-    assert!(cut.talk.contains("D has never had a complete sync"), "{cut:?}");
+    // A source with only partial loads has a record too, so that it goes stale.
+    bureau(desk, &["sync", "--source", "D", &sample("interpol/red-list-cut.json"), "--partial"]);
+    let sources = bureau(desk, &["sources"]).json()["sources"].take();
+    let record = sources.as_array().unwrap().iter().find(|it| it["source"] == "D").unwrap();
+    assert_eq!((&record["maxAge"], &record["syncedAt"]), (&json!("604800s"), &Value::Null));
     let before = found(desk, "ZX0000552");
     sync(desk, "G", &[&sample("ftm/entities.delta.json")], 0, json!({ "updated": 2 }));
     let after = found(desk, "ZX0000552");

@@ -143,7 +143,7 @@ pub async fn run(app: &App, arguments: Import) -> Result<Exit, Failure> {
     }
     match failure {
         Some(failure) => Err(failure),
-        None if tally.has_rejected() || tally.has_held_back() => Ok(Exit::Partial),
+        None if tally.has_rejected() || !arguments.check && tally.has_held_back() => Ok(Exit::Partial),
         None => Ok(Exit::Ok),
     }
 }

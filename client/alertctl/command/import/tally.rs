@@ -146,7 +146,7 @@ impl Tally {
 
     fn show(&mut self, place: &Place, fault: &pb::Fault) {
         self.warnings += u64::from(fault.warning);
-        self.held_back += usize::from(fault.warning && fault.code == fault::HELD_BACK);
+        self.held_back += usize::from(fault.code == fault::HELD_BACK && fault.field_path == "lifecycle.restrictions");
         let field = fault.field_path.replace(|character: char| character.is_ascii_digit(), "");
         let kind = (fault.warning, fault.code.clone(), field);
         if !self.is_check {

@@ -98,7 +98,8 @@ impl Model {
         };
         let is_undecided = live.is_some() && own.covert_for.is_some() && self.donors(name, &line, false).any(has_more);
         limit_before = limit_before.or(live.filter(|_| has_gained).map(|it| (it.as_listed(), own)));
-        limit.covert_for = limit.covert_for.and(Some(line.category));
+        limit.covert_for =
+            limit.covert_for.map(|it| if line.category == Category::Covert { it } else { line.category });
         let Some(content) = limit.narrow(line).filter(|it| self.is_valid(it)) else { return Outcome::Refused };
         let predecessors = if live.is_none() { self.predecessors(name, &version, false) } else { Vec::new() };
         version.content = content;
@@ -108,6 +109,7 @@ impl Model {
         self.set_aside = waiting.into_iter().chain(set_aside).collect();
         let alert = self.alert(name);
         alert.limit_for.retain(|_| !is_set_aside);
+        alert.limit_for.extend(found.into_iter().flat_map(|it| it.1));
         alert.limit_before = limit_before;
         alert.limit_for.extend(has_gained.then_some(alert.entry()));
         outcome
@@ -184,8 +186,10 @@ impl Model {
                 && lines.iter().all(|line| line.key != it.content.key)
         };
         let mut gone = Vec::from_iter(self.alerts.values().filter(|_| !is_partial).filter(is_gone).map(|it| it.name));
-        let (is_single, is_new) =
-            (file.len() == 1, |line: &&Content| !self.holder(line.key).is_some_and(|it| it.is_entry(line, true)));
+        let is_single = file.len() == 1;
+        let is_new = |line: &&Content| {
+            !self.holder(line.key).is_some_and(|it| it.synced == Some(**line) || it.is_entry(line, true))
+        };
         let file = &Vec::from_iter(file.iter().filter(is_new).copied());
         // The manual does not say which of two new numbers is the entry that has had a third.
         self.is_undecided |= self.decisions.iter().any(|it| {

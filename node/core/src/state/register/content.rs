@@ -206,7 +206,7 @@ impl Decided {
             }
         }
         let stored = rules.resolve(lists::CATEGORY, category_of(alert));
-        let listed = former.categories().filter(|_| author != Author::List).map(String::as_str);
+        let listed = former.categories().map(String::as_str);
         let other = [stored].into_iter().chain(listed).find(|it| *it != form.category);
         let other_category = other.filter(|_| entry.limits.is_covert()).map(str::to_owned);
         entry.follow(Form { other_category, ..form });
@@ -270,7 +270,10 @@ impl Decided {
                     own.limits_before = own.limits_before.take().or(former.map(|it| (it.clone(), before)));
                     own.mark_decided(form);
                 }
-                self.taken.extend(other.is_set_aside.then_some(id));
+                if other.is_set_aside {
+                    other.decided.iter().for_each(|it| own.mark_decided(it));
+                    self.taken.push(id);
+                }
             }
             if is_successor {
                 own.references.extend(other.references);

@@ -308,7 +308,7 @@ impl Entry {
     /// Replaces the entry of an alert, and updates the index. An entry without a decision is deleted.
     pub fn store(mut self, writer: &mut Writer<'_>, id: AlertId) -> Result<(), ViewError> {
         self.restrictions.retain(|it| !is_over(&it.restriction, writer.meta.time_ms) || it.is_exemption());
-        if self.limits.is_empty() {
+        if self.limits.is_empty() && self.end.is_none() {
             self.decided.clear();
         }
         let new = Some(self).filter(|it| !it.restrictions.is_empty() || !it.limits.is_empty() || it.end.is_some());
