@@ -104,6 +104,21 @@ fn a_stored_entry_does_not_pass_for_an_ended_one_that_is_still_listed() {
 }
 
 #[test]
+fn a_restriction_reaches_an_alert_under_an_erased_reference_once_it_has_the_subject() {
+    let [third, fifth] = [3, 5].map(|step| Name { step, reference: 1 });
+    let subject = |name| Step::Edit(third, Edit::Subject(Subject { name, passport: None }));
+    check([
+        sync([line(OWN, 1, 0)]),
+        Step::Erase(FIRST),
+        Step::Put(line(OWN, 1, 0)),
+        subject(1),
+        Step::Put(line(RENAMED, 1, 0)),
+        Step::Restrict { alert: fifth, kind: Kind::Blocked, whole_person: false },
+        subject(0),
+    ]);
+}
+
+#[test]
 fn a_feed_works_with_gaps_in_two_lists_whose_names_the_reader_may_not_know() {
     let without_locate = Terms { excluded: Some(Category::Locate), ..Terms::FRANCE };
     let rejected =

@@ -275,7 +275,9 @@ impl Decided {
                     self.taken.push(id);
                 }
             }
-            if is_successor {
+            // An erasure alone is not taken over, and its reference may be another alert's by now.
+            let is_erasure = other.is_erased() && other.restrictions.is_empty() && other.limits.is_empty();
+            if is_successor && !is_erasure {
                 own.references.extend(other.references);
                 self.taken.push(id);
             }

@@ -141,7 +141,7 @@ pub(super) fn keep_aside(step: &mut Context<'_, '_>, of: AlertId, entry: Entry) 
 /// Ends the decisions about an alert, which another one has taken over. An erasure still holds once that one has ended.
 pub(super) fn note_takeover(step: &mut Context<'_, '_>, id: AlertId) -> Result<(), ViewError> {
     let entry = Entry::read(step.writer.view(), id)?.unwrap_or_default();
-    if entry.end.as_ref().is_some_and(|it| it.kind == EndKind::Erased) {
+    if entry.is_erased() {
         return Entry { restrictions: Vec::new(), limits: Default::default(), ..entry }.store(step.writer, id);
     }
     let is_gone = step.writer.get(Family::Alerts, id.as_bytes())?.is_none();

@@ -198,6 +198,10 @@ impl Entry {
         }
     }
 
+    pub fn is_erased(&self) -> bool {
+        self.end.as_ref().is_some_and(|it| it.kind == EndKind::Erased)
+    }
+
     /// The restrictions that hold now or later.
     pub fn standing(&self, now_ms: u64) -> impl Iterator<Item = &Held> {
         self.restrictions.iter().filter(move |it| !is_over(&it.restriction, now_ms))
