@@ -27,7 +27,7 @@ fn variable(name: &str) -> Option<u64> {
 
 #[test]
 fn an_alert_in_force_is_found_by_everyone_entitled_to_it_and_by_nobody_else() {
-    // About one fresh sequence in 2,000 still fails (docs/testing.md), so the short tier has fixed seeds.
+    // About one fresh sequence in 2,500 still fails (docs/testing.md), so the short tier has fixed seeds.
     let fresh = || variable("MODEL_SEQUENCES").map(|_| alert_synth::test_seed().wrapping_mul(1_000_000));
     let first = variable("MODEL_SEED").or_else(fresh).unwrap_or(1);
     let sequences = variable("MODEL_SEQUENCES").unwrap_or(SEQUENCES_DEFAULT);
