@@ -65,6 +65,8 @@ impl Placement {
     pub fn offer(&self) -> Offer {
         let delays = *self.delays.lock();
         let remembered = self.remembered.lock().filter(|(at, _)| at.elapsed() < REMEMBER_FOR).map(|(_, delay)| delay);
+        // That delay may have passed, and a member that the leader cannot reach answers no search.
+        let remembered = remembered.filter(|_| !self.reaches_more_than_leader());
         let own = (delays.disk.max(delays.disk_now) + delays.scheduling).max(remembered.unwrap_or_default());
         let latency = self.round_trip().map(|round_trip| round_trip + own);
         Offer { fitness: if latency.is_some() { self.fitness() } else { Fitness::Unfit }, latency }
@@ -176,6 +178,11 @@ impl Placement {
         let Some(links) = links_of(voter) else { return self.unreached(node.id()) };
         let is_broken = |id: &NodeId| links.is_broken(*id) || links_of(*id).is_some_and(|it| it.is_broken(voter));
         membership.nodes().map(|(id, _)| *id).filter(|id| *id != voter).filter(is_broken).collect()
+    }
+
+    fn reaches_more_than_leader(&self) -> bool {
+        let own = self.unreached(self.node.id()).len();
+        self.node.view().leader_id().is_some_and(|leader| own < self.unreached(leader).len())
     }
 
     /// True if some voter could be elected, and could commit, without this node.
