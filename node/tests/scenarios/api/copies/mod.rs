@@ -76,8 +76,10 @@ async fn write(alive: Alive, mut random: StdRng, pause: Arc<AtomicBool>, written
         let category = ["arrest", "missing", "discreet-check"][random.random_range(0..3)];
         let changed = |version: u64| {
             let mut alert = person(number.into(), category);
-            let source = alert.core.as_mut().unwrap().source.as_mut().unwrap();
-            source.source_version = version;
+            let core = alert.core.as_mut().unwrap();
+            core.source.as_mut().unwrap().source_version = version;
+            // Each line is a new case. Otherwise the cancellations would soon hold most of them back.
+            core.decision.get_or_insert_default().reference = format!("W-{version}");
             alert.internal.as_mut().unwrap().note = format!("change {version}");
             alert.encode_to_vec()
         };
