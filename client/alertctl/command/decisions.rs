@@ -59,7 +59,7 @@ fn row(review: &pb::DecisionReview) -> [String; 6] {
     let blocked = format!("held back: same subject or reference as {}", review.blocked_like);
     let reasons = [
         review.has_lapsed_certificate.then_some("its certificate has lapsed"),
-        review.has_changed_subject.then_some("its subject may have changed under a restriction"),
+        review.has_changed_subject.then_some("its subject or category may have changed under a decision"),
         review.has_lost_attachments.then_some("our attachments were deleted while it was not in force"),
         (!review.blocked_like.is_empty()).then_some(blocked.as_str()),
     ];

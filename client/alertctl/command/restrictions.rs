@@ -24,7 +24,7 @@ pub async fn run(app: &App) -> Result<Exit, Failure> {
 pub fn warn_of_held_back(alerts: usize) {
     if alerts > 0 {
         say(format_args!(
-            "warning: earlier restrictions hold back {alerts} of these alerts; run: alertctl restrictions"
+            "warning: earlier decisions hold back {alerts} of these alerts; run: alertctl restrictions; alertctl decisions"
         ));
     }
 }
@@ -41,7 +41,7 @@ fn row(alert: &pb::RestrictedAlert, restriction: &pb::Restriction) -> [String; 7
         restriction.number.to_string(),
         words.join(" "),
         if alert.state() == pb::AlertState::Unspecified {
-            "erased or hidden".into()
+            "erased, transferred or hidden".into()
         } else {
             state_name(alert.state())
         },

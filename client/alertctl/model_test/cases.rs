@@ -145,3 +145,39 @@ fn a_list_does_not_free_an_alert_that_is_blocked_because_it_is_covert() {
         sync([Content { phone: 1, ..listed }]),
     ]);
 }
+
+#[test]
+fn a_cancellation_holds_after_a_new_number_and_a_renamed_source() {
+    let cancelled = [sync([line(OWN, 1, 0)]), Step::Cancel(FIRST, "revoked")];
+    let [first, second] = cancelled.clone();
+    check([first, second, sync([line(OWN, 2, 0)]), sync([line(OWN, 2, 0)]), sync([line(RENAMED, 2, 0)])]);
+    let [first, second] = cancelled;
+    check([first, second, sync([line(RENAMED, 1, 0)]), sync([line(RENAMED, 2, 0)])]);
+}
+
+#[test]
+fn a_cancellation_holds_after_the_bureau_has_corrected_the_warrant() {
+    let list = sync([line(OWN, 1, 0)]);
+    check([list.clone(), Step::Edit(FIRST, Edit::Warrant(Some(2))), Step::Cancel(FIRST, "revoked"), list]);
+}
+
+#[test]
+fn a_cancellation_does_not_hold_back_a_category_that_the_list_had_replaced() {
+    let arrest = Content { category: Category::Arrest, ..line(OWN, 1, 0) };
+    let (list, narrow) = (sync([line(OWN, 1, 0)]), Step::Edit(FIRST, Edit::Narrow(barrier::DENY_FR)));
+    check([list.clone(), narrow, sync([arrest]), Step::Cancel(FIRST, "revoked"), list]);
+}
+
+#[test]
+fn an_order_stays_with_its_bureau_after_a_transfer() {
+    let other = |reference| Step::Import(Content { warrant: Some(reference), ..line(OWN, reference, 0) });
+    let block = Step::Restrict { alert: FIRST, kind: Kind::Blocked, whole_person: false };
+    let lift = Step::Lift(FIRST, Kind::Blocked);
+    check([other(1), other(2), block, Step::Transfer(FIRST), other(3), Step::Transfer(FIRST), lift]);
+}
+
+#[test]
+fn an_import_after_two_restores_is_compared_with_the_restored_line() {
+    let (import, list) = (Step::Import(line(OWN, 1, 0)), sync([line(OWN, 1, 0)]));
+    check([import.clone(), list.clone(), Step::Restore(2), list, Step::Restore(4), import]);
+}

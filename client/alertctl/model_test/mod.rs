@@ -27,9 +27,7 @@ fn variable(name: &str) -> Option<u64> {
 
 #[test]
 fn an_alert_in_force_is_found_by_everyone_entitled_to_it_and_by_nobody_else() {
-    // About one fresh sequence in 2,500 still fails (docs/testing.md), so the short tier has fixed seeds.
-    let fresh = || variable("MODEL_SEQUENCES").map(|_| alert_synth::test_seed().wrapping_mul(1_000_000));
-    let first = variable("MODEL_SEED").or_else(fresh).unwrap_or(1);
+    let first = variable("MODEL_SEED").unwrap_or_else(|| alert_synth::test_seed().wrapping_mul(1_000_000));
     let sequences = variable("MODEL_SEQUENCES").unwrap_or(SEQUENCES_DEFAULT);
     let (mut compared, mut failures) = (0, 0);
     for seed in (0..sequences).map(|it| first.wrapping_add(it)) {

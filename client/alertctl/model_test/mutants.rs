@@ -20,7 +20,7 @@ const DETECTED: [(SightMutant, u64, &str); 12] = [
     (DecidedIsGap, 14, "GAP"),
     (ExpiryAwaitsDue, 80, "LEAK"),
     (StartAwaitsDue, 30, "MISSED"),
-    (RestoreDropsDecisions, 13, "LEAK"),
+    (RestoreDropsDecisions, 25, "LEAK"),
 ];
 
 fn detects(mutant: SightMutant, seed: u64, kind: &str) -> bool {

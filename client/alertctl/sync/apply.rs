@@ -2,7 +2,7 @@
 
 use std::{collections::HashSet, fs::File, io};
 
-use alert_base::fault::HELD_BACK;
+use alert_base::fault::{HELD_BACK, MAYBE_RENUMBERED};
 use alert_client::{Timestamp, codes, pb, present};
 use alert_formats::lists::Destination;
 use futures::{StreamExt, stream};
@@ -68,7 +68,10 @@ type Written = Result<(Change, Stored), Refused>;
 
 enum Refused {
     /// The bureau has cancelled, erased or transferred the entry's alert.
-    HeldBack,
+    HeldBack {
+        /// It may be a new case.
+        is_guess: bool,
+    },
     /// With the reason.
     Rejected(String),
 }
@@ -149,7 +152,7 @@ impl<'a> Writer<'a> {
                     report.warn(&fault.code, format_args!("{}: {}", reference(write), present::fault(&fault)));
                 }
                 report.with_open_hits += usize::from(has_open_hits);
-                report.held_back.extend(is_held_back.then(|| reference(write).clone()));
+                report.hidden.extend(is_held_back.then(|| reference(write).clone()));
                 report.add(change, reference(write));
                 ids.insert(id);
             }
@@ -158,7 +161,10 @@ impl<'a> Writer<'a> {
                     report.missing.add(alert);
                     report.reject(reference(write), &cause);
                 }
-                _ => {
+                (refused, _) => {
+                    if matches!(refused, Refused::HeldBack { is_guess: true }) {
+                        report.maybe_renumbered.push(reference(write).clone());
+                    }
                     report.ended.push(reference(write).clone());
                     let is_removable =
                         |it: &usize| report.incomplete.is_none() && self.plan.held[*it].is_synchronised();
@@ -170,7 +176,7 @@ impl<'a> Writer<'a> {
         // first, and those that it holds back get a second try.
         let (stored, mut rest): (Vec<_>, Vec<_>) = self.plan.writes.iter().copied().partition(|it| it.held.is_some());
         let mut defer = |write, written| match written {
-            Err(Refused::HeldBack) => rest.push(write),
+            Err(Refused::HeldBack { .. }) => rest.push(write),
             written => settle(write, written),
         };
         self.write_each(stored, &mut defer).await?;
@@ -280,8 +286,8 @@ impl<'a> Writer<'a> {
                 },
             };
             let errors: Vec<_> = faults.into_iter().filter(|fault| !fault.warning).collect();
-            if errors.iter().any(|it| it.code == HELD_BACK) {
-                return Ok(Err(Refused::HeldBack));
+            if let Some(error) = errors.iter().find(|it| [HELD_BACK, MAYBE_RENUMBERED].contains(&it.code.as_str())) {
+                return Ok(Err(Refused::HeldBack { is_guess: error.code == MAYBE_RENUMBERED }));
             }
             let is_first = first_errors.is_none();
             let first = first_errors.get_or_insert_with(|| describe(&errors));

@@ -228,11 +228,8 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
     if !arguments.dry_run {
         undo::advise(app, &run_id).await;
     }
-    Ok(if report.incomplete.is_some() || report.rejected > 0 || !report.held_back.is_empty() {
-        Exit::Partial
-    } else {
-        Exit::Ok
-    })
+    let needs_review = !report.hidden.is_empty() || !report.maybe_renumbered.is_empty();
+    Ok(if report.incomplete.is_some() || report.rejected > 0 || needs_review { Exit::Partial } else { Exit::Ok })
 }
 
 async fn destination(

@@ -49,10 +49,12 @@ pub struct Report {
     pub missing: Missing,
     /// References of alerts that are not in the files, and were not removed.
     pub kept: Vec<String>,
-    /// References of the written alerts that have inherited a restriction.
-    pub held_back: Vec<String>,
+    /// References of the written alerts that an earlier decision hides.
+    pub hidden: Vec<String>,
     /// References of the entries that are absent on purpose: the bureau has ended them, or their own end has passed.
     pub ended: Vec<String>,
+    /// Those of `ended` that may be new cases.
+    pub maybe_renumbered: Vec<String>,
     /// How many of the kept alerts no sync has written.
     pub of_others: usize,
     /// How many of the changed or cancelled alerts have open hits.
@@ -107,10 +109,10 @@ impl Report {
             say(format_args!("warning: {} more of the kind {kind}", count - SHOWN_PER_KIND_MAX));
         }
         let changes = Change::ALL.map(|change| (change.name(), &self.changes[change as usize]));
-        let references = [&self.held_back[..], &self.ended].concat();
-        let held_back = (if output.is_json() { "heldBack" } else { "held back" }, &references);
-        let held_back = Some(held_back).filter(|_| !references.is_empty());
-        let changes = || changes.into_iter().chain([("kept", &self.kept)]).chain(held_back);
+        let held_back =
+            [(if output.is_json() { "heldBack" } else { "held back" }, &self.ended), ("hidden", &self.hidden)];
+        let held_back = held_back.into_iter().filter(|it| !it.1.is_empty());
+        let changes = || changes.into_iter().chain([("kept", &self.kept)]).chain(held_back.clone());
         let counts = changes().map(|(name, references)| (name, references.len()));
         let counts: Vec<_> = counts.chain([("unchanged", self.unchanged), ("rejected", self.rejected)]).collect();
         let mut value = json!({
@@ -135,7 +137,13 @@ impl Report {
             let facts = facts(head.into_iter().chain(counts.iter().map(|(name, count)| (*name, count.to_string()))));
             format!("{}\n{facts}", lines.collect::<String>()).trim_start().to_owned()
         })?;
-        warn_of_held_back(self.held_back.len());
+        warn_of_held_back(self.hidden.len());
+        for reference in &self.maybe_renumbered {
+            say(one_line(&format!(
+                "warning: {reference} is NOT stored: it looks like an entry that the bureau has ended, under a new \
+                 number. If it is a new case, give it its own start date, or add it with 'alertctl put'"
+            )));
+        }
         if self.of_others > 0 {
             say(format_args!(
                 "warning: kept {} alerts that are not in the list, because no sync wrote them; --dry-run names them",

@@ -449,6 +449,9 @@ impl From<Rejection> for Box<ApiError> {
                     vec![fault(&field_path, code, super::rejections::wording(message))],
                 )
             }
+            Rejection::HeldBack { is_guess } => {
+                ApiError::faulty(ErrorCode::RequestInvalid, vec![super::rejections::held_back(is_guess)])
+            }
             Rejection::RequestIdReused => ApiError::plain(ErrorCode::RequestIdReused),
             Rejection::RequestExpired => ApiError::plain(ErrorCode::RequestExpired),
             Rejection::NotFounded => ApiError::not_founded(),

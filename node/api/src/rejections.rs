@@ -4,8 +4,9 @@
 //! in every release. Callers get a clearer text from this table.
 
 use alert_core::{
-    alert::fault::{APPROVAL_REQUIRED, HELD_BACK},
-    state::{approval, register},
+    alert::fault::{APPROVAL_REQUIRED, HELD_BACK, MAYBE_RENUMBERED, fault},
+    pb,
+    state::approval,
 };
 
 /// The stored text and the text for callers.
@@ -44,13 +45,17 @@ pub(super) fn wording(stored: String) -> String {
 
 /// The code of its fault.
 pub(super) fn code(stored: &str) -> &'static str {
-    if approval::is_refusal(stored) {
-        APPROVAL_REQUIRED
-    } else if register::is_refusal(stored) {
-        HELD_BACK
+    if approval::is_refusal(stored) { APPROVAL_REQUIRED } else { "INVALID" }
+}
+
+pub(super) fn held_back(is_guess: bool) -> pb::Fault {
+    let (code, cause) = if is_guess {
+        (MAYBE_RENUMBERED, "it replaces an entry that the bureau has ended, with the same subject, category and dates")
     } else {
-        "INVALID"
-    }
+        (HELD_BACK, "the bureau has cancelled, erased or transferred the alert of this entry")
+    };
+    let remedy = "to issue it, put it as a new alert, without any 'sync:' keyword";
+    fault("core.source", code, format!("{cause}, so no list stores it; {remedy}"))
 }
 
 #[cfg(test)]

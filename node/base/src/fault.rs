@@ -38,9 +38,11 @@ pub const DOUBLE_ENCODED: &str = "DOUBLE_ENCODED";
 pub const LOST_CHARACTERS: &str = "LOST_CHARACTERS";
 /// A number that a spreadsheet has reformatted, such as 5.33191E+08; always a warning.
 pub const SPREADSHEET_NUMBER: &str = "SPREADSHEET_NUMBER";
-/// As a warning: the alert is stored with a restriction that was set on another alert or subject. As an error: the
+/// As a warning: the alert is stored under a decision about another alert, subject or category. As an error: the
 /// bureau has cancelled, erased or transferred the alert of this entry, so it is not stored.
 pub const HELD_BACK: &str = "HELD_BACK";
+/// As the error [`HELD_BACK`], but the entry has a new reference and no warrant, so it may be a new case.
+pub const MAYBE_RENUMBERED: &str = "MAYBE_RENUMBERED";
 /// The alert is stored with limits of its audience that the bureau has set, and its list lacks; always a warning.
 pub const LIMITS_KEPT: &str = "LIMITS_KEPT";
 /// A new restriction also applies to other stored alerts; always a warning.

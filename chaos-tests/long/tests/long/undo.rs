@@ -111,7 +111,7 @@ async fn an_entry_that_is_off_its_list_for_a_day_stays_blocked_until_the_bureau_
     says(desk.run("bureau", &["import", "--check", &list(&desk, &[(3, "Harrowgill")])]), 0, "hold back 1 of");
     for flag in ["--dry-run", "--yes"] {
         let ran = says(sync(&[(1, "Harrowgill"), (2, "Sampleton")], flag), 5, "hold back 1 of");
-        assert_eq!(ran.json()["references"]["heldBack"][0], "M/1");
+        assert_eq!(ran.json()["references"]["hidden"][0], "M/1");
     }
     assert!(!is_shown());
     let listed = desk.run("bureau", &["restrictions"]).shows(&["M/1", "Harrowgill", "Order"]).data;

@@ -52,6 +52,7 @@ const STATE_CODES: &[&str] = &[
     codes::NOT_FOUND,
     codes::LIMIT_REACHED,
     alert_base::fault::HELD_BACK,
+    alert_base::fault::MAYBE_RENUMBERED,
     "INVALID",
 ];
 

@@ -5,7 +5,8 @@ use super::{
         content::{BUREAUX, Category, Content, Key, ListId},
         step::{Edit, Name, Outcome},
     },
-    Decision, Entry, Limit, Model, State, Version,
+    Entry, Limit, Model, State, Version,
+    ends::{End, EndKind},
 };
 
 impl Model {
@@ -16,52 +17,41 @@ impl Model {
         let (name, version) =
             (Name { step: self.step, reference: content.key.reference }, Version { content, synced: None });
         let predecessors = self.predecessors(name, &version, true);
-        let is_ended =
-            |it: &&Decision| it.entry.content.key.reference == content.key.reference && it.entry.is_like(&content);
-        let ended = Vec::from_iter(self.decisions.iter().filter(is_ended).map(|it| it.alert));
-        self.decisions.retain(|Decision { entry, alert, .. }| {
-            entry.is_erased || entry.content.key.list.owner != content.key.list.owner || !ended.contains(alert)
-        });
-        let covert_for = Some(content.category).filter(|it| *it == Category::Covert);
-        let limit = Limit { barriers: content.barriers, covert_for };
+        let is_taken_up = |it: &End| it.key.reference == content.key.reference && it.is_like(&content);
+        let originals = self.ends.iter().filter(|it| is_taken_up(it)).flat_map(|it| it.originals.clone()).collect();
+        self.ends.retain(|it| it.kind == EndKind::Erased || !is_taken_up(it));
+        let is_it = |it: &Entry| it.content.key.reference == content.key.reference && it.is_like(&content);
+        self.set_aside.retain(|(_, entries)| !entries.iter().any(is_it));
+        let limit = Limit { barriers: content.barriers, is_covert: content.category == Category::Covert };
         let outcome = self.store(name, version, limit, &predecessors);
-        let alert = self.alert(name);
-        alert.limit_for.extend((limit != Limit::default()).then_some(alert.entry()));
-        outcome
+        self.take_over(name, originals).max(outcome)
     }
 
     pub(super) fn edit(&mut self, name: Name, edit: Edit) -> Outcome {
         let alert = &self.alerts[&name];
-        let (before, synced, limit) = (alert.entry(), alert.synced, alert.limit);
-        let content = edit.apply(before.content);
+        let (before, synced, limit) = (alert.content, alert.synced, alert.limit);
+        let content = edit.apply(before);
         if !self.is_valid(&content) {
             return Outcome::Refused;
         }
-        if content.subject != before.content.subject {
+        if content.subject != before.subject {
             self.alert(name).corrected = Some((self.step, content.subject));
         }
         let outcome = self.store(name, Version { content, synced }, limit, &[]);
-        self.follow_limit(name, before);
+        self.follow_limit(name, &before);
         outcome
-    }
-
-    fn decide(&mut self, alert: Name, by_reference_only: bool) {
-        let is_erased = !self.alerts[&alert].is_stored();
-        for entry in self.alerts[&alert].entries() {
-            let entry = Entry { by_reference_only, is_erased, ..entry };
-            self.decisions.push(Decision { alert, entry, is_listed: true, listed_under: entry.content.key });
-        }
     }
 
     pub(super) fn cancel(&mut self, name: Name, reason: &str) -> Outcome {
         self.alert(name).state = State::Cancelled;
-        self.decide(name, ["error", "duplicate"].contains(&reason));
+        let kind = if ["error", "duplicate"].contains(&reason) { EndKind::Discarded } else { EndKind::Closed };
+        self.end(name, kind, Vec::new());
         Outcome::Done
     }
 
     pub(super) fn erase(&mut self, name: Name) -> Outcome {
         self.alert(name).state = State::Erased;
-        self.decide(name, false);
+        self.end(name, EndKind::Erased, Vec::new());
         Outcome::Done
     }
 
@@ -73,12 +63,19 @@ impl Model {
         if self.references.get(&key).is_some_and(|it| it.alert != name) {
             return Outcome::Refused;
         }
-        self.decisions.retain(|it| it.alert != name);
-        self.decide(name, false);
+        let returned = self.ends.extract_if(.., |it| it.alert == name).flat_map(|it| it.originals).collect();
+        let originals = self.leave_originals(name);
+        self.end(name, EndKind::Closed, originals);
         version.content.key = key;
-        self.alert(name).limit_for.iter_mut().for_each(|it| it.content.key = key);
-        self.move_orders(name, key);
+        let alert = self.alert(name);
+        alert.content.key = key;
+        alert.edited.iter_mut().chain(&mut alert.replaced_entries).for_each(|it| it.content.key = key);
+        // It meets the new owner's decisions as a new alert does.
+        alert.state = State::Dropped;
+        let revived_in = alert.revived_in;
         self.store(name, version, limit, &self.predecessors(name, &version, false));
+        self.alert(name).revived_in = revived_in;
+        self.take_over(name, returned);
         Outcome::Done
     }
 }

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use super::{
     super::{
-        content::{BUREAUX, Category, Content, Hour, ListId, SOURCES},
+        content::{BUREAUX, Category, Content, Hour, Key, ListId, SOURCES},
         step::{Name, Outcome, StepId},
     },
-    Alert, Decision, Entry, Limit, Model, Reference, State, Version,
+    Alert, Entry, Limit, Model, Reference, State, Version,
 };
 
 /// What a run did to one alert.
@@ -20,115 +20,74 @@ pub struct Change {
     orders: usize,
 }
 
-impl Decision {
-    /// `file` has the lines of the same sync that no alert has yet.
-    fn holds_back(&self, new: &Version, file: &[Content], is_listed_as_before: bool) -> bool {
-        // A person can go missing twice. So only one line of a file can be the entry under a new number.
-        let alike = Vec::from_iter(file.iter().filter(|it| self.entry.is_like(it)).map(|it| it.key));
-        let is_renumbered = self.is_listed
-            && alike.first().is_none_or(|first| *first == new.content.key)
-            && !alike.contains(&self.listed_under);
-        let is_synced =
-            self.entry.is_synced && !is_listed_as_before && (is_renumbered || new.content.key == self.listed_under);
-        Entry { is_synced, ..self.entry }.is(&new.content, new.synced.is_some())
-    }
-}
-
 impl Model {
     pub fn runs(&self) -> impl Iterator<Item = StepId> {
         self.runs.keys().copied()
     }
 
-    /// True if the bureau has ended this entry. A live alert that is the entry already goes on: it is no return.
-    fn is_held_back(&self, stored: Option<&Alert>, new: &Version, file: &[Content]) -> bool {
-        !stored.is_some_and(|it| it.is_entry(&new.content, false))
-            && self.decisions.iter().any(|it| it.holds_back(new, file, self.is_listed_as_before(it, file)))
-    }
-
-    /// True if `file` has the ended alert under its own reference.
-    fn is_listed_as_before(&self, decision: &Decision, file: &[Content]) -> bool {
-        let mut entries = self.decisions.iter().filter(|it| it.alert == decision.alert).map(|it| it.entry);
-        entries.any(|it| file.iter().any(|line| line.key == decision.entry.content.key && it.is_like(line)))
-    }
-
-    /// Creates, updates or revives an alert, under the bureau's decisions.
-    fn write(&mut self, name: Name, version: Version, file: &[Content]) -> Outcome {
-        let live = self.alerts.get(&name).filter(|it| it.is_live());
-        if self.is_held_back(live, &version, file) {
-            Outcome::HeldBack
-        } else {
-            self.write_within_limits(name, version)
+    /// Creates, updates or revives an alert, under the bureau's decisions. `guesses` is set in a sync.
+    fn write(&mut self, name: Name, version: Version, guesses: Option<&mut bool>) -> Outcome {
+        // A live alert that is the entry already goes on: it is no return.
+        let stays = self.alerts.get(&name).is_some_and(|it| it.is_live() && it.stays(&version.content));
+        match if stays { None } else { self.hold_back(&version, guesses.is_some()) } {
+            Some(is_guess) => {
+                guesses.into_iter().for_each(|it| *it |= is_guess);
+                Outcome::HeldBack
+            }
+            None => self.write_within_limits(name, version),
         }
     }
 
-    fn write_within_limits(&mut self, name: Name, mut version: Version) -> Outcome {
-        let (stored, line, is_synced) = (self.alerts.get(&name), version.content, version.synced.is_some());
-        let live = stored.filter(|it| it.is_live());
-
-        let (mut own, mut limit_before) = stored.map(|it| (it.limit, it.limit_before)).unwrap_or_default();
+    fn write_within_limits(&mut self, name: Name, line: Version) -> Outcome {
+        let stored = self.alerts.get(&name).cloned();
+        let (mut limit, mut waiting) = (stored.as_ref().map(|it| it.limit).unwrap_or_default(), self.set_aside.clone());
+        let is_live = stored.as_ref().is_some_and(Alert::is_live);
+        let other_entry = stored.as_ref().filter(|it| !it.stays(&line.content));
+        let mut replaced = other_entry.filter(|_| limit != Limit::default()).map(Alert::limited).unwrap_or_default();
+        let mut set_aside = None;
         // A limit does not pass to a stranger under the same reference. It waits for its subject.
-        let is_stranger = |alert: &&Alert| {
-            alert.limit_for.iter().chain([&alert.entry()]).all(|it| !it.content.subject.is_same(line.subject))
-        };
-        let set_aside = live.filter(|it| it.limit != Limit::default()).filter(is_stranger).map(|it| {
-            (own, limit_before) = Default::default();
-            (it.limit, [&it.limit_for[..], &[it.entry()]].concat())
-        });
-        let is_found = |(_, entries): &(Limit, Vec<Entry>)| {
-            entries.iter().any(|it| it.is(&line, is_synced) && !live.is_some_and(|live| live.was(it)))
-        };
-        let (found, waiting): (Vec<_>, Vec<_>) = self.set_aside.iter().cloned().partition(is_found);
-        let returns = |it: &mut (Content, Limit)| it.0.category == line.category && it.0.subject.is_same(line.subject);
-        let is_alike = live.is_some_and(|it| {
-            (it.content.subject, it.content.category, it.synced.is_some()) == (line.subject, line.category, is_synced)
-                && it.content.is_same_case(&line)
-        });
-        own = limit_before.take_if(|it| !is_alike && returns(it)).map_or(own, |it| it.1);
-        // A list that shifts its numbers moves an entry to another alert.
-        let gives_limit = |donor: &&Alert| match live {
-            None => donor.limit_for.iter().chain([&donor.entry()]).any(|it| it.is(&line, is_synced)),
-            Some(live) => donor.limit_for.iter().any(|it| it.is(&line, is_synced) && !live.was(it)),
-        };
-        let mut limit = self.donors(name, &line, false).filter(gives_limit).map(|it| it.limit).fold(own, Limit::join);
-        limit = found.iter().map(|it| it.0).fold(limit, Limit::join);
-        let has_gained = limit != own;
-        // The manual does not say whether an alert that the bureau made covert was the entry of its duplicate before.
-        let has_more = |it: &Alert| {
-            limit.join(it.limit).barriers != limit.barriers && it.limit_for.iter().any(|it| it.is(&line, is_synced))
-        };
-        let is_undecided = live.is_some() && own.covert_for.is_some() && self.donors(name, &line, false).any(has_more);
-        limit_before = limit_before.or(live.filter(|_| has_gained).map(|it| (it.as_listed(), own)));
-        limit.covert_for =
-            limit.covert_for.map(|it| if line.category == Category::Covert { it } else { line.category });
-        let Some(content) = limit.narrow(line).filter(|it| self.is_valid(it)) else { return Outcome::Refused };
-        let predecessors = if live.is_none() { self.predecessors(name, &version, false) } else { Vec::new() };
-        version.content = content;
-        self.is_undecided |= is_undecided;
-        let outcome = self.store(name, version, limit, &predecessors);
-        let is_set_aside = set_aside.is_some();
+        if !replaced.is_empty() && replaced.iter().all(|it| !it.content.subject.is_same(line.content.subject)) {
+            set_aside = Some((std::mem::take(&mut limit), std::mem::take(&mut replaced)));
+        }
+        let has_new_category = |it: &Alert| it.entries().iter().all(|it| it.content.category != line.content.category);
+        let is_doubtful = limit.is_covert && other_entry.is_some_and(has_new_category);
+        if !is_live || other_entry.is_some() {
+            let reaches = |entries: &[Entry]| entries.iter().any(|it| it.is(&line));
+            let donors = self.donors(name, &line.content, false).filter(|it| reaches(&it.limited()));
+            let found = waiting.extract_if(.., |it| reaches(&it.1)).map(|it| it.0);
+            limit = donors.map(|it| it.limit).chain(found).fold(limit, Limit::join);
+        }
+        let Some(content) = limit.narrow(line.content).filter(|it| self.is_valid(it)) else { return Outcome::Refused };
+        let predecessors = if is_live { Vec::new() } else { self.predecessors(name, &line, false) };
+        let outcome = self.store(name, Version { content, ..line }, limit, &predecessors);
         self.set_aside = waiting.into_iter().chain(set_aside).collect();
         let alert = self.alert(name);
-        alert.limit_for.retain(|_| !is_set_aside);
-        alert.limit_for.extend(found.into_iter().flat_map(|it| it.1));
-        alert.limit_before = limit_before;
-        alert.limit_for.extend(has_gained.then_some(alert.entry()));
-        outcome
+        if other_entry.is_some() {
+            (alert.edited, alert.replaced_entries) = (Vec::new(), replaced);
+        }
+        alert.edited.retain(|it| !it.is_like(&line.content));
+        let listed = Entry { content: line.content, is_synced: line.synced.is_some() };
+        alert.edited.extend((!listed.is_like(&content)).then_some(listed));
+        if is_doubtful { Outcome::Restricted } else { outcome }
     }
 
-    /// `file` is `None` for an import.
-    fn write_line(&mut self, line: Content, file: Option<&[Content]>) -> Outcome {
-        let (holder, is_synced) = (self.holder(line.key), file.is_some());
+    /// `guesses` is set in a sync.
+    fn write_line(&mut self, line: Content, guesses: Option<&mut bool>) -> Outcome {
+        let (holder, is_synced) = (self.holder(line.key), guesses.is_some());
         let name = holder.map_or(Name { step: self.step, reference: line.key.reference }, |it| it.name);
         let (before, reference_before) = (holder.cloned(), self.references.get(&line.key).copied());
-        let outcome =
-            self.write(name, Version { content: line, synced: is_synced.then_some(line) }, file.unwrap_or_default());
+        let outcome = self.write(name, Version { content: line, synced: is_synced.then_some(line) }, guesses);
         if matches!(outcome, Outcome::Done | Outcome::Restricted) {
-            self.references.entry(line.key).and_modify(|it| it.line = Some((line, is_synced)));
-            let step = self.step;
-            self.alert(name).lines.insert(step, (line, is_synced));
+            self.set_line(name, Some((line, is_synced)));
             self.note_change(name, before.as_ref(), reference_before);
         }
         outcome
+    }
+
+    fn set_line(&mut self, name: Name, line: Option<(Content, bool)>) {
+        let step = self.step;
+        self.alert(name).lines.insert(step, line);
+        self.references.entry(self.alerts[&name].content.key).and_modify(|it| it.line = line);
     }
 
     fn note_change(&mut self, name: Name, before: Option<&Alert>, reference_before: Option<Reference>) {
@@ -143,25 +102,32 @@ impl Model {
         self.runs.entry(self.step).or_default().push(change);
     }
 
+    fn is_decided(&self, key: Key) -> bool {
+        self.ends.iter().any(|it| it.key == key)
+    }
+
     /// True if the line's source version is too low to replace an expired, erased or transferred alert.
     fn is_outdated(&self, line: &Content) -> bool {
         let Some(known) = self.references.get(&line.key) else { return false };
         let alert = &self.alerts[&known.alert];
-        if alert.content.key != line.key || !alert.is_stored() {
+        if alert.content.key != line.key
+            || !alert.is_stored()
+            || alert.state == State::Expired && self.is_decided(line.key)
+        {
             return line.version < known.version;
         }
         alert.state == State::Expired && line.version <= known.version
     }
 
     pub(super) fn import(&mut self, line: Content) -> Outcome {
-        let Some(known) = self.references.get(&line.key) else { return self.write_line(line, None) };
+        let Some(known) = self.references.get(&line.key).copied() else { return self.write_line(line, None) };
         let is_newer = match line.version.max(known.version) {
             0 => known.line != Some((line, false)),
             _ => line.version > known.version,
         };
-        let alert = &self.alerts[&known.alert];
-        let is_held_back = self.is_held_back(None, &Version { content: line, synced: None }, &[]);
-        let is_decided = self.decisions.iter().any(|it| it.entry.content.key == line.key);
+        let is_held_back = self.holder(line.key).is_none()
+            && self.hold_back(&Version { content: line, synced: None }, false).is_some();
+        let (alert, is_decided) = (&self.alerts[&known.alert], self.is_decided(line.key));
         let is_other_case =
             self.holder(line.key).is_none() && is_decided && !is_held_back && line.version >= known.version;
         match alert.state {
@@ -187,36 +153,33 @@ impl Model {
         };
         let mut gone = Vec::from_iter(self.alerts.values().filter(|_| !is_partial).filter(is_gone).map(|it| it.name));
         let is_single = file.len() == 1;
-        let is_new = |line: &&Content| {
-            !self.holder(line.key).is_some_and(|it| it.synced == Some(**line) || it.is_entry(line, true))
-        };
-        let file = &Vec::from_iter(file.iter().filter(is_new).copied());
-        // The manual does not say which of two new numbers is the entry that has had a third.
-        self.is_undecided |= self.decisions.iter().any(|it| {
-            let own = it.entry.content.key;
-            let alike = Vec::from_iter(file.iter().filter(|line| it.entry.is_like(line)).map(|line| line.key));
-            alike.len() > 1 && !alike.contains(&own) && it.listed_under != own
-        });
-        let (mut rejected, mut held_back, mut outcome) = (Vec::new(), Vec::new(), Outcome::Done);
-        let mut lines = lines;
-        // A line whose end has passed may still be the bureau's ended entry.
-        lines.extend(file.iter().filter(|it| {
-            self.has_ended(it)
-                && self.is_held_back(self.holder(it.key), &Version { content: **it, synced: Some(**it) }, file)
-        }));
+        let is_new =
+            |line: &&Content| !self.holder(line.key).is_some_and(|it| it.synced == Some(**line) || it.stays(line));
+        self.find_ended(&Vec::from_iter(file.iter().filter(is_new).copied()));
+        let (mut rejected, mut has_guessed, mut outcome) = (Vec::new(), false, Outcome::Done);
+        let mut lines = file.to_vec();
         lines.sort_by_key(|line| self.holder(line.key).is_none());
-        for &line in &lines {
+        // The manual does not say whether an entry that returns is written before its new duplicate.
+        let added = Vec::from_iter(file.iter().filter(|it| self.holder(it.key).is_none()));
+        self.is_undecided |= added.iter().filter(|it| self.references.contains_key(&it.key)).any(|&&content| {
+            let is_decided = |it: &Alert| it.limit != Limit::default() || !it.holds.is_empty();
+            let entry = Entry { content, is_synced: true };
+            added.iter().any(|it| it.key != content.key && entry.is_like(it)) && self.alerts.values().any(is_decided)
+        });
+        for line in lines {
             if self.holder(line.key).is_some_and(|it| it.synced == Some(line)) {
                 continue;
             }
-            let is_outdated = self.is_outdated(&line)
-                && !self.is_held_back(None, &Version { content: line, synced: Some(line) }, file);
-            let written = if is_outdated { Outcome::Refused } else { self.write_line(line, Some(file)) };
+            let version = Version { content: line, synced: Some(line) };
+            let is_outdated = self.is_outdated(&line) && self.clone().hold_back(&version, true).is_none();
+            let written = if is_outdated { Outcome::Refused } else { self.write_line(line, Some(&mut has_guessed)) };
+            if written == Outcome::Refused && self.has_ended(&line) {
+                continue;
+            }
             // The alert under this reference has lost its entry.
             let superseded =
                 self.holder(line.key).filter(|it| written == Outcome::HeldBack && it.synced.is_some() && !is_partial);
             gone.extend(superseded.map(|it| it.name).filter(|it| !gone.contains(it)));
-            held_back.extend((written == Outcome::HeldBack).then_some(line));
             rejected.extend((written == Outcome::Refused).then_some(line));
             if matches!(written, Outcome::Restricted | Outcome::Refused) {
                 outcome = Outcome::Refused;
@@ -231,19 +194,11 @@ impl Model {
         if !is_partial && rejected.len() <= usize::from(!is_single) {
             self.gaps.remove(&list);
         }
-        let as_before = Vec::from_iter(self.decisions.iter().map(|it| self.is_listed_as_before(it, file)));
-        let decisions = self.decisions.iter_mut().zip(as_before);
-        for (decision, as_before) in decisions.filter(|it| it.0.entry.content.key.list == list) {
-            let line = held_back
-                .iter()
-                .rfind(|line| decision.holds_back(&Version { content: **line, synced: Some(**line) }, file, as_before));
-            decision.listed_under = line.map_or(decision.listed_under, |it| it.key);
-            decision.is_listed = line.is_some() || decision.is_listed && is_partial;
-        }
+        self.whole_syncs.extend((!is_partial).then_some((list, self.step)));
         if is_partial || !rejected.is_empty() {
             self.gaps.insert(list, rejected);
         }
-        if is_partial { Outcome::Refused } else { outcome }
+        if is_partial || has_guessed { Outcome::Refused } else { outcome }
     }
 
     pub(super) fn undo(&mut self, run: StepId, undone: &BTreeSet<Name>) -> Result<Outcome, String> {
@@ -276,12 +231,10 @@ impl Model {
             }
             if is_undone {
                 // If the bureau's decisions forbid it, the alert stays as it is, and the searches show the difference.
-                self.write(name, before, &[]);
+                self.write(name, before, None);
                 self.alert(name).start = start_before;
-                self.references.entry(key).and_modify(|it| it.line = reference_before.and_then(|it| it.line));
-            } else if is_untouched
-                && matches!(self.clone().write(name, before, &[]), Outcome::Done | Outcome::Restricted)
-            {
+                self.set_line(name, reference_before.and_then(|it| it.line));
+            } else if is_untouched && matches!(self.write(name, before, None), Outcome::Done | Outcome::Restricted) {
                 return Err(format!("SKIPPED: the undo skips {name}, which nobody has changed since"));
             }
         }
@@ -297,22 +250,21 @@ impl Model {
         let (version, key) = (alert.history[&to], alert.content.key);
         if alert.state == State::Expired
             || version.content.key != key
-            || version.content.allowed_and_denied() != 0
             || self.references.get(&key).is_some_and(|it| it.alert != name)
         {
             return Outcome::Refused;
         }
-        let decisions = self.decisions.clone();
-        if revive && !alert.is_live() {
-            self.decisions.retain(|it| !it.ends(&alert));
-        }
-        let is_decided = self.decisions.iter().any(|it| it.ends(&alert));
-        let outcome = if is_decided { Outcome::Refused } else { self.write(name, version, &[]) };
-        if matches!(outcome, Outcome::HeldBack | Outcome::Refused) {
-            self.decisions = decisions;
+        let own = self.ends.iter().position(|it| it.is_of(&alert));
+        if own.is_some() && !revive {
             return Outcome::Refused;
         }
-        self.follow_limit(name, alert.entry());
+        let own = own.map(|at| self.ends.remove(at));
+        let outcome = self.write(name, version, None);
+        if matches!(outcome, Outcome::HeldBack | Outcome::Refused) {
+            self.ends.extend(own);
+            return Outcome::Refused;
+        }
+        self.follow_limit(name, &alert.content);
         outcome
     }
 
@@ -329,18 +281,23 @@ impl Model {
             // The owner's contact stays with the owner.
             (content.key, content.phone) = (latest.key, latest.phone);
             content.barriers |= latest.barriers;
+            content.barriers |= content.allowed_and_denied();
             content.subject = corrected.map_or(content.subject, |it| it.1);
             if latest.category == Category::Covert {
                 content.category = Category::Covert;
             }
             // The latest content may stay if the earlier one could show the alert to someone new, sooner or longer.
+            let has_covert_limit = |it: &(Limit, Vec<Entry>)| it.0.is_covert;
             let may_stay = content.category != latest.category
+                || content.subject != latest.subject && self.set_aside.iter().any(has_covert_limit)
                 || content.start < latest.start
                 || content.end.unwrap_or(Hour::MAX) > latest.end.unwrap_or(Hour::MAX)
                 || corrected.is_some()
                 || alert.revived_in >= Some(step);
             // Nor does it bring back a subject whose entry the bureau has ended since.
-            if content.subject != latest.subject && self.is_held_back(None, &version, &[]) {
+            if content.subject != latest.subject
+                && self.clone().hold_back(&Version { synced: None, ..version }, false).is_some()
+            {
                 continue;
             }
             if undone.contains(&name) {
@@ -349,9 +306,7 @@ impl Model {
                     self.alert(name).start = *alert.starts.range(..step).next_back().expect("it was stored by then").1;
                 }
                 self.write_within_limits(name, version);
-                self.references
-                    .entry(latest.key)
-                    .and_modify(|it| it.line = alert.lines.range(..step).next_back().map(|it| *it.1));
+                self.set_line(name, alert.lines.range(..step).next_back().and_then(|it| *it.1));
             } else if version != alert.version()
                 && !may_stay
                 && self.clone().write_within_limits(name, version) != Outcome::Refused

@@ -1,16 +1,20 @@
 //! The model: what the manual says that each job does. It shares no code with the product.
 //!
 //! * `bureau`: the bureau's own writes; `lists`: imports, syncs, undos, reverts and restores
-//! * `restrictions`: the reach of a restriction; `sight`: what each reader finds
+//! * `restrictions` and `ends`: the reach of each decision; `sight`: what each reader finds
 
 mod bureau;
+mod ends;
 mod lists;
 mod restrictions;
 mod sight;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use self::restrictions::{Hold, Order};
+use self::{
+    ends::End,
+    restrictions::{Hold, Order},
+};
 use super::{
     content::{Barriers, Category, Content, Hour, Key, ListId, Query, Subject, Terms, barrier},
     step::{Name, Outcome, Step, StepId},
@@ -32,8 +36,7 @@ pub enum State {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 struct Limit {
     barriers: Barriers,
-    /// Set if the bureau made the alert covert: the category that it has in its list.
-    covert_for: Option<Category>,
+    is_covert: bool,
 }
 
 impl Limit {
@@ -46,18 +49,19 @@ impl Limit {
         let allow = if is_own { barrier::ALLOW } else { 0 };
         self.barriers = (self.barriers | added | allow) & after.barriers;
         if before.category != after.category {
-            self.covert_for = self.covert_for.or(Some(before.category)).filter(|_| after.category == Category::Covert);
+            self.is_covert = after.category == Category::Covert;
         }
     }
 
     fn join(self, other: Self) -> Self {
-        Self { barriers: self.barriers | other.barriers, covert_for: self.covert_for.or(other.covert_for) }
+        Self { barriers: self.barriers | other.barriers, is_covert: self.is_covert || other.is_covert }
     }
 
     /// `None` if the purposes have nothing in common.
     fn narrow(self, line: Content) -> Option<Content> {
-        let category = if self.covert_for.is_some() { Category::Covert } else { line.category };
+        let category = if self.is_covert { Category::Covert } else { line.category };
         let barriers = line.barriers | self.barriers;
+        let barriers = barriers | Content { barriers, ..line }.allowed_and_denied();
         (barriers & barrier::PURPOSES != barrier::PURPOSES).then_some(Content { category, barriers, ..line })
     }
 }
@@ -82,10 +86,10 @@ pub struct Alert {
     pub holds: Vec<Hold>,
     /// The orders whose copies the bureau has lifted.
     exempt: BTreeSet<usize>,
-    /// The entries that the limit was set for. A list may have moved them to other references since.
-    limit_for: Vec<Entry>,
-    /// Its content and limit before a list's change brought it the limit of another alert.
-    limit_before: Option<(Content, Limit)>,
+    /// The earlier entries that the bureau has changed, and that its list may still have.
+    edited: Vec<Entry>,
+    /// The entries that a list has replaced under the limit.
+    replaced_entries: Vec<Entry>,
     history: BTreeMap<StepId, Version>,
     /// The last subject that the bureau's own edit gave it.
     corrected: Option<(StepId, Subject)>,
@@ -95,7 +99,7 @@ pub struct Alert {
     /// What its reference led to before it.
     replaced: Option<Reference>,
     /// See [`Reference::line`].
-    lines: BTreeMap<StepId, (Content, bool)>,
+    lines: BTreeMap<StepId, Option<(Content, bool)>>,
 }
 
 impl Alert {
@@ -116,56 +120,39 @@ impl Alert {
         Version { content: self.content, synced: self.synced }
     }
 
-    /// The content with the category that its list gives it.
-    fn as_listed(&self) -> Content {
-        Content { category: self.limit.covert_for.unwrap_or(self.content.category), ..self.content }
-    }
-
-    /// True if it is that entry already, under either of its categories.
-    fn was(&self, entry: &Entry) -> bool {
-        [self.as_listed(), self.content].iter().any(|it| entry.is(it, self.synced.is_some()))
-    }
-
-    /// Its latest entry, and the earlier ones on the same subject that its limit was set for.
-    fn entries(&self) -> Vec<Entry> {
-        let earlier = self.limit_for.iter().filter(|it| it.content.subject.is_same(self.content.subject));
-        earlier.copied().chain([self.entry()]).collect()
-    }
-
-    fn is_entry(&self, new: &Content, is_synced: bool) -> bool {
-        self.entries().iter().any(|it| it.is(new, is_synced))
-    }
-
     fn entry(&self) -> Entry {
-        Entry {
-            content: self.content,
-            listed_as: self.limit.covert_for,
-            is_synced: self.synced.is_some(),
-            is_erased: self.state == State::Erased,
-            by_reference_only: false,
-        }
+        Entry { content: self.content, is_synced: self.synced.is_some() }
+    }
+
+    /// Each way in which its list may have it.
+    fn entries(&self) -> Vec<Entry> {
+        [&self.edited[..], &[self.entry()]].concat()
+    }
+
+    /// True if `line` under its own reference leaves it the entry that it is.
+    fn stays(&self, line: &Content) -> bool {
+        self.entries().iter().any(|it| it.is_like(line))
+    }
+
+    /// The entries that its limit reaches.
+    fn limited(&self) -> Vec<Entry> {
+        [&self.entries()[..], &self.replaced_entries].concat()
     }
 }
 
-/// What identifies an earlier alert in a list.
+/// What identifies an alert in a list.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Entry {
     content: Content,
-    listed_as: Option<Category>,
     is_synced: bool,
-    is_erased: bool,
-    /// It was cancelled as an error or a duplicate.
-    by_reference_only: bool,
 }
 
 impl Entry {
-    /// True if a new alert is the *same entry*.
-    fn is(&self, new: &Content, is_synced: bool) -> bool {
-        let old = &self.content;
-        let is_renumbered = old.key.list == new.key.list && (self.is_erased || self.is_synced && is_synced);
-        self.is_like(new)
-            && (old.key.reference == new.key.reference
-                || !self.by_reference_only && (old.warrant.is_some() || is_renumbered))
+    /// True if another alert is the *same entry*.
+    fn is(&self, new: &Version) -> bool {
+        let (old, key) = (&self.content, new.content.key);
+        let is_renumbered = old.key.list == key.list && self.is_synced && new.synced.is_some();
+        self.is_like(&new.content) && (old.key.reference == key.reference || old.warrant.is_some() || is_renumbered)
     }
 
     /// True for the same owner, subject, category and case.
@@ -173,26 +160,8 @@ impl Entry {
         let old = &self.content;
         old.key.list.owner == new.key.list.owner
             && old.subject.is_same(new.subject)
-            && (old.category == new.category || self.listed_as == Some(new.category))
+            && old.category == new.category
             && old.is_same_case(new)
-    }
-}
-
-/// The bureau's cancellation, erasure or transfer of an alert.
-#[derive(Debug, Clone, Copy)]
-struct Decision {
-    alert: Name,
-    entry: Entry,
-    /// The last complete sync had the entry, or came before the decision.
-    is_listed: bool,
-    /// The reference under which a list last had it.
-    listed_under: Key,
-}
-
-impl Decision {
-    /// False for a transfer, after which the alert goes on.
-    fn ends(&self, alert: &Alert) -> bool {
-        self.alert == alert.name && self.entry.content.key == alert.content.key && !alert.is_live()
     }
 }
 
@@ -209,16 +178,18 @@ struct Reference {
 pub struct Model {
     pub hour: Hour,
     step: StepId,
-    /// This step has written a restricted alert. It must say so only if the restriction is new.
+    /// This step has written an alert under a decision. It must say so only if the decision is new to that content.
     may_warn: bool,
     /// The model cannot say what this step does, so the sequence ends without a comparison.
     pub is_undecided: bool,
     pub alerts: BTreeMap<Name, Alert>,
     pub orders: Vec<Order>,
-    decisions: Vec<Decision>,
+    ends: Vec<End>,
     /// The limits of subjects that a list has replaced by others, with the entries that they were set for.
     set_aside: Vec<(Limit, Vec<Entry>)>,
     references: BTreeMap<Key, Reference>,
+    /// The last sync of each whole list.
+    whole_syncs: BTreeMap<ListId, StepId>,
     runs: BTreeMap<StepId, Vec<lists::Change>>,
     /// The changes of runs that were undone.
     reversed: BTreeSet<(StepId, Name)>,
@@ -325,28 +296,22 @@ impl Model {
     /// bureau's own alert with its reference.
     fn donors(&self, name: Name, new: &Content, is_put: bool) -> impl Iterator<Item = &Alert> {
         self.alerts.values().filter(move |it| {
-            let is_decided = self.decisions.iter().any(|decision| decision.ends(it));
+            let is_decided = self.ends.iter().any(|end| end.is_of(it));
             it.name != name && (!is_decided || is_put && it.content.key.reference == new.key.reference)
         })
     }
 
     /// The earlier alerts that a new one is the same entry as.
     fn predecessors(&self, name: Name, new: &Version, is_put: bool) -> Vec<Name> {
-        let is_same = |it: &&Alert| it.is_entry(&new.content, new.synced.is_some());
+        let is_same = |it: &&Alert| it.entries().iter().any(|entry| entry.is(new));
         self.donors(name, &new.content, is_put).filter(is_same).map(|it| it.name).collect()
     }
 
     /// After a write of the bureau has changed the content from `before`.
-    fn follow_limit(&mut self, name: Name, before: Entry) {
+    fn follow_limit(&mut self, name: Name, before: &Content) {
         let alert = self.alert(name);
-        let limit = alert.limit;
-        alert.limit.follow(&before.content, &alert.content);
-        if alert.limit == Limit::default() {
-            alert.limit_for.clear();
-        } else if alert.limit != limit {
-            alert.limit_for.push(before);
-        }
-        alert.limit_before.take_if(|_| alert.limit != limit);
+        alert.limit.follow(before, &alert.content);
+        alert.replaced_entries.retain(|_| alert.limit != Limit::default());
     }
 
     /// Stores a content of a new, live or revived alert.
@@ -369,8 +334,8 @@ impl Model {
             limit,
             holds: Vec::new(),
             exempt: BTreeSet::new(),
-            limit_for: Vec::new(),
-            limit_before: None,
+            edited: Vec::new(),
+            replaced_entries: Vec::new(),
             history: BTreeMap::new(),
             corrected: None,
             revived_in: None,
@@ -381,6 +346,8 @@ impl Model {
         if !alert.is_live() {
             alert.revived_in = Some(step);
         }
+        alert.edited.push(alert.entry());
+        alert.edited.retain(|it| !it.is_like(&content));
         (alert.state, alert.content, alert.synced, alert.limit) = (State::Live, content, synced, limit);
 
         if alert.start > hour {
@@ -390,6 +357,7 @@ impl Model {
         alert.history.insert(step, Version { content, synced });
         let line = self.references.get(&content.key).and_then(|it| it.line);
         self.references.insert(content.key, Reference { alert: name, version: content.version, line });
+        self.may_warn |= limit.is_covert;
         self.inherit(name, before, predecessors)
     }
 }

@@ -127,11 +127,33 @@ impl Model {
         Outcome::Done
     }
 
-    /// After a transfer, the alert's own restrictions reach the new owner's alerts instead.
-    pub(super) fn move_orders(&mut self, name: Name, key: Key) {
-        for hold in self.alerts[&name].holds.iter().filter(|it| !it.is_copy()) {
+    /// A transferred alert takes copies along. Returns the originals, which stay with the former owner.
+    pub(super) fn leave_originals(&mut self, name: Name) -> Vec<Hold> {
+        let holds = std::mem::take(&mut self.alert(name).holds);
+        self.alert(name).holds = holds.iter().filter(|it| it.is_in_effect()).map(|it| Hold::copy(it.order)).collect();
+        holds.into_iter().filter(|it| !it.is_copy()).collect()
+    }
+
+    /// Gives a live alert the originals that a transfer has left.
+    pub(super) fn take_over(&mut self, name: Name, mut originals: Vec<Hold>) -> Outcome {
+        originals.retain(|it| !self.orders[it.order].is_lifted);
+        let alert = self.alert(name);
+        alert.holds.retain(|own| originals.iter().all(|it| it.order != own.order));
+        alert.exempt.retain(|order| originals.iter().all(|it| it.order != *order));
+        alert.holds.extend(&originals);
+        self.wake(name);
+        if self.alerts[&name].holds.iter().any(|it| it.is_in_effect()) { Outcome::Restricted } else { Outcome::Done }
+    }
+
+    /// A dormant original holds again once its alert has the subject. Each original reaches the alert's reference.
+    fn wake(&mut self, name: Name) {
+        let alert = self.alerts.get_mut(&name).expect("steps name known alerts");
+        for hold in &mut alert.holds {
             let order = &mut self.orders[hold.order];
-            (order.owner, order.keys) = (key.list.owner, vec![key]);
+            if hold.role == Role::Dormant && order.is_about(alert.content.subject) {
+                (hold.role, order.is_dormant) = (Role::Original, false);
+            }
+            order.keys.extend((!hold.is_copy()).then_some(alert.content.key));
         }
     }
 
@@ -139,9 +161,6 @@ impl Model {
     pub(super) fn inherit(&mut self, name: Name, before: Option<Content>, predecessors: &[Name]) -> Outcome {
         let alert = &self.alerts[&name];
         let (content, had, mut exempt) = (alert.content, alert.holds.clone(), alert.exempt.clone());
-        // An alert that the bureau has made covert has two categories, and an order may name only one.
-        let mut others = self.orders.iter().enumerate().filter(|(order, _)| had.iter().all(|it| it.order != *order));
-        self.is_undecided |= others.any(|(_, it)| it.reaches(&content) != it.reaches(&alert.as_listed()));
         let is_corrected = |hold: &Hold| match hold.role {
             Role::Copy { until: Some((subject, category)) } => {
                 subject.is_same(content.subject)
@@ -161,7 +180,7 @@ impl Model {
             // Under another reference it may be another case, so it gets only copies.
             if has_reference && !earlier.is_live() {
                 offered.append(&mut earlier.holds);
-                (earlier.exempt, earlier.limit, earlier.limit_for, earlier.limit_before) = Default::default();
+                (earlier.exempt, earlier.limit, earlier.edited, earlier.replaced_entries) = Default::default();
             }
             offered.extend(earlier.holds.iter().filter(|it| it.is_in_effect()).map(|it| Hold::copy(it.order)));
         }
@@ -179,18 +198,13 @@ impl Model {
             }
         }
         holds.retain(|it| !it.is_copy() || !exempt.contains(&it.order));
-        for hold in &mut holds {
-            let order = &mut self.orders[hold.order];
-            if hold.role == Role::Dormant && order.is_about(content.subject) {
-                (hold.role, order.is_dormant) = (Role::Original, false);
-            }
-            order.keys.extend((!hold.is_copy()).then_some(content.key));
-        }
+        (self.alert(name).holds, self.alert(name).exempt) = (holds, exempt);
+        self.wake(name);
+        let holds = &self.alerts[&name].holds;
         let is_new =
             |it: &Hold| it.is_in_effect() && !had.iter().any(|old| old.order == it.order && old.is_in_effect());
         let outcome = if holds.iter().any(is_new) { Outcome::Restricted } else { Outcome::Done };
         self.may_warn |= holds.iter().any(|it| it.is_in_effect());
-        (self.alert(name).holds, self.alert(name).exempt) = (holds, exempt);
         outcome
     }
 }

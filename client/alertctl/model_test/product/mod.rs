@@ -13,7 +13,11 @@ use std::{
     sync::{Arc, LazyLock, atomic::Ordering},
 };
 
-use alert_base::{SYNC_KEYWORD_PREFIX, fault::HELD_BACK, mutants::SightMutant};
+use alert_base::{
+    SYNC_KEYWORD_PREFIX,
+    fault::{HELD_BACK, MAYBE_RENUMBERED},
+    mutants::SightMutant,
+};
 use alert_client::{Error, json, pb, prost::Message};
 use alert_core::{
     alert::{AlertId, Role},
@@ -66,7 +70,7 @@ fn apply_due(store: &MemoryStore) {
 
 fn warned(faults: &[pb::Fault], plain: Outcome, held_back: Outcome) -> Outcome {
     faults.iter().for_each(|it| say(alert_client::present::fault(it)));
-    if faults.iter().any(|it| it.code == HELD_BACK) { held_back } else { plain }
+    if faults.iter().any(|it| [HELD_BACK, MAYBE_RENUMBERED].contains(&it.code.as_str())) { held_back } else { plain }
 }
 
 fn written(response: pb::WriteResponse) -> Outcome {

@@ -177,7 +177,7 @@ impl Api {
                 } else if reading.keeps(record) && record.missing.is_empty() {
                     "some of its entries could not be stored; sync the whole list with release 0.4.0 or later"
                 } else {
-                    "some of its entries could not be stored"
+                    "some of its entries could not be stored, or its last sync was taken back"
                 };
                 let gap = StateGap::new(Gap::ENTRIES_REJECTED, name, reason, Unavailable, as_of_ms);
                 gaps.push(gap.within(Extent { sources, outlines }));

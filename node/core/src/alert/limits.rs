@@ -122,9 +122,14 @@ impl Limits {
         let own = Self::of(alert, rules);
         let core = alert.core.get_or_insert_default();
         let owner = core.owner.as_ref().and_then(|it| it.party.as_ref()).map_or("", |it| &it.code);
-        let both = self.and(&own, &party::canonical(owner))?;
+        let owner = party::canonical(owner);
+        let mut both = self.and(&own, &owner)?;
         if both == own {
             return Ok(false);
+        }
+        // A record that allows and denies one party is invalid.
+        if !both.allow.is_empty() {
+            both.allow = Some(&both.allow - &both.deny).filter(|it| !it.is_empty()).unwrap_or_else(|| [owner].into());
         }
         let parties = |all: &Values| Vec::from_iter(all.iter().map(|it| pb::Party::new(it.as_str())));
         let distribution =

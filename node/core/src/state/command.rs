@@ -416,4 +416,9 @@ pub enum Rejection {
     NotFounded,
     /// The rules have changed since the leader validated the command: it does so again, and proposes again.
     RulesChanged,
+    /// The bureau has cancelled, erased or transferred the alert of this list entry. It needs feature version 6.
+    HeldBack {
+        /// The entry has a new reference and no warrant, so it may be a new case.
+        is_guess: bool,
+    },
 }

@@ -9,7 +9,7 @@ use prost::Message;
 use super::{
     Caches, Change, Meta, Overlay, RESTRICTIONS_LEVEL, RUNS_LEVEL, View, ViewError, Write,
     alerts::{self, Loaded, ends_ms},
-    approval::APPROVED,
+    approval::{self, APPROVED},
     command::Rejection,
     commands::{
         additions::keep_withdrawals,
@@ -134,7 +134,7 @@ impl<'a> Rewind<'a> {
         if latest.is_ended() {
             // A sync gives this reason. Its cancellations stay, but its list may be the mistake.
             let tombstone = latest.alert.lifecycle.clone().unwrap_or_default().tombstone.unwrap_or_default();
-            if tombstone.reason.is_some_and(|it| it.value == "withdrawn")
+            if tombstone.reason.is_some_and(|it| it.value == ends::UNLISTED)
                 && latest.stored.header.change == "cancel"
                 && let Some(last) = read_version(view, id, latest.version() - 1)?
             {
@@ -167,6 +167,9 @@ impl<'a> Rewind<'a> {
         let Some((earlier, alert)) = earlier.zip(content.transpose()?) else {
             return self.cancel(step, id, latest).map(|()| Some(Rewound::Cancelled));
         };
+        if latest.state() != pb::AlertState::Draft && approval::forbids_return(step, &latest.alert, &alert)? {
+            return Err(unsafe_to_go_back());
+        }
         self.replace(step, id, (&earlier, &latest), alert)?;
         let result = alerts::load(step.writer, id)?.ok_or(Rejection::NotFound)?;
         if shows_more(&latest, &result, audiences, step.now_ms()) {
@@ -211,9 +214,9 @@ impl<'a> Rewind<'a> {
         // The bureau may have cancelled or erased the earlier subject's entry under another reference since.
         if SubjectKeys::of(&alert).whole != SubjectKeys::of(&latest.alert).whole
             && register::is_enabled(step.writer.view())?
-            && ends::judge(step, id, &alert)? == Verdict::HeldBack
+            && let Verdict::HeldBack { is_guess } = ends::judge(step, id, &alert)?
         {
-            return Err(ends::held_back());
+            return Err(ends::held_back(is_guess));
         }
         // Each category has its own period.
         if earlier.label.category != latest.label.category && category(&alert) == category(&earlier.alert) {

@@ -21,7 +21,7 @@ pub(crate) fn warnings_of(view: &dyn View, done: &Done) -> ApiResult<Vec<pb::Fau
             effects.is_held_back,
             "lifecycle.restrictions",
             HELD_BACK,
-            "this alert has inherited a restriction; see 'alertctl restrictions'",
+            "a decision about other content hides this alert; see 'alertctl restrictions' and 'alertctl decisions'",
         ),
         (
             effects.has_kept_limits,

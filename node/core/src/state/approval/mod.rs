@@ -84,9 +84,17 @@ pub(super) fn categories_of_actions<'a>(alert: &'a pb::Alert, rules: &RuleSet) -
     usual_categories(alert.action.iter().flat_map(|it| &it.action).chain(effects), rules)
 }
 
-/// True if a caller writes, and the rule covers one of these versions. From feature version 6 their actions count too,
-/// and a flag's `substitute`.
+/// True if a caller writes, and the rule covers one of these versions.
 fn applies(
+    step: &Context<'_, '_>,
+    versions: &[Option<&pb::Alert>],
+    substitute: Option<&pb::Code>,
+) -> Result<bool, ViewError> {
+    Ok(step.caller.is_some() && covers_any(step, versions, substitute)?)
+}
+
+/// From feature version 6 the versions' actions count too, and a flag's `substitute`.
+fn covers_any(
     step: &Context<'_, '_>,
     versions: &[Option<&pb::Alert>],
     substitute: Option<&pb::Code>,
@@ -98,7 +106,7 @@ fn applies(
         let mut categories = of_actions.filter(|_| has_actions).chain([category(alert, rules)]);
         !rule.is_empty() && categories.any(|it| covers(&rule, rules, it, &owner_of(alert).0))
     };
-    Ok(step.caller.is_some() && versions.iter().flatten().any(is_covered))
+    Ok(versions.iter().flatten().any(is_covered))
 }
 
 /// True if `rule` covers the alerts with this category and this owner.
@@ -128,6 +136,16 @@ pub(super) fn check(step: &Context<'_, '_>, before: Option<&pb::Alert>, after: &
         Some(before) if approved_part(before, step.rules) == approved_part(after, step.rules) => Ok(()),
         Some(_) => Err(invalid("core.category", FOR_CHANGE)),
     }
+}
+
+/// True if a restore would put content in force that needs two officers.
+pub(super) fn forbids_return(
+    step: &Context<'_, '_>,
+    latest: &pb::Alert,
+    earlier: &pb::Alert,
+) -> Result<bool, ViewError> {
+    Ok(covers_any(step, &[Some(earlier)], None)?
+        && approved_part(latest, step.rules) != approved_part(earlier, step.rules))
 }
 
 /// True for a flag that would give a covered alert a coercive action.

@@ -77,6 +77,11 @@ impl SourceEntry {
         Ok(if rest.is_empty() { entry } else { Self { lines: codec::decode(rest)?, ..entry } })
     }
 
+    /// True if no import has written its alert. In a source with versions, that is not recorded.
+    pub fn has_had_no_line(&self) -> bool {
+        self.source_version == 0 && self.line_hash == 0
+    }
+
     /// After the line at `position` was stored.
     pub fn after(self, position: Option<LinePosition>) -> Self {
         let is_other = |it: &LinePosition| position.is_none_or(|new| new.sender != it.sender);
@@ -187,11 +192,11 @@ impl Context<'_, '_> {
             let is_other_line =
                 version > entry.source_version || version == entry.source_version && line_hash != entry.line_hash;
             let is_new_alert = match ends::judge(self, entry.id, &alert)? {
-                Verdict::HeldBack if is_cancelled && !is_other_line => false,
-                Verdict::HeldBack => return Err(ends::held_back()),
+                Verdict::HeldBack { .. } if is_cancelled && !is_other_line => false,
+                Verdict::HeldBack { is_guess } => return Err(ends::held_back(is_guess)),
                 Verdict::OtherCase => version >= entry.source_version,
                 // It was erased or transferred before feature version 6.
-                Verdict::Undecided if own.is_none() => return Err(ends::held_back()),
+                Verdict::Undecided if own.is_none() => return Err(ends::held_back(false)),
                 // A sync revives an alert with a call of its own, and counts that.
                 Verdict::Undecided => is_cancelled && is_other_line && register::digest(&alert).is_none(),
             };

@@ -70,7 +70,7 @@ pub(in crate::state) struct Decided {
     taken: Vec<AlertId>,
     /// An alert from which it has got a copy.
     copied_from: Option<AlertId>,
-    /// Set if the subject has changed: true if a restriction was not meant for the new one.
+    /// Set if the subject or the list's category has changed: true if a decision was not meant for the new one.
     is_doubtful: Option<bool>,
     inherited: Inherited,
 }
@@ -112,11 +112,13 @@ impl Decided {
         // A draft meets the decisions about other alerts at its approval.
         let is_entering = is_transfer || before.is_none_or(|it| transition(it.0.state(), Step::Restrict).is_err());
         let stored = if before.is_some() { Entry::read(step.writer.view(), id)? } else { None };
+        let is_alike = last.is_some_and(|it| is_alike(it, alert));
         let may_match = !is_draft
-            && (is_entering || last.is_none_or(|it| !is_alike(it, alert)))
+            && (is_entering || !is_alike)
             && (stored.is_some() || entry::may_reach(step.writer.view(), &owner, category_of(alert), rules)?);
         let old_limits = last.map(|it| Limits::of(it, rules)).unwrap_or_default();
-        let is_edit = author != Author::List && old_limits != Limits::of(alert, rules);
+        let is_edit = author != Author::List && old_limits != Limits::of(alert, rules)
+            || author == Author::Bureau && !is_entering && !is_alike;
 
         let mut restrictions = last.unwrap_or(alert).lifecycle.clone().unwrap_or_default().restrictions;
         let brought = if last.is_none() { std::mem::take(&mut restrictions) } else { Vec::new() };
@@ -128,42 +130,73 @@ impl Decided {
             return Ok(Self { restrictions: Some(restrictions), ..this });
         }
 
-        let (form, version) = (Form::of(alert, rules), before.map_or(1, |it| it.0.version() + 1));
+        let (line, version) = (Form::of(alert, rules), before.map_or(1, |it| it.0.version() + 1));
         let mut entry = match (stored, last) {
             (Some(stored), _) => Entry { end: None, ..stored },
             (None, Some(last)) => Entry::new(last, rules),
-            (None, None) => Entry { owner: owner.clone(), latest: form.clone(), ..Entry::default() },
+            (None, None) => Entry::of(owner.clone(), line.clone()),
         };
         if is_transfer {
-            this.transferred = (author == Author::Bureau && !is_draft).then(|| entry.clone());
+            if author == Author::Bureau && !is_draft {
+                this.transferred = Some(ends::transfer(step, id, &mut entry, &owner, &restrictions)?);
+            }
             (entry.owner, entry.references) = (owner, BTreeSet::new());
         }
+        let mut others = entry::find(step.writer.view(), line.keys(&entry.owner).filter(|_| may_match))?;
+        others.retain(|(other, it)| {
+            let is_planted = SightMutant::BlockStaysInSource.is_planted() && !it.restrictions.is_empty();
+            *other != id && (!is_planted || it.latest.source == line.source)
+        });
         let former = entry.latest.clone();
-        if may_match {
-            let mut others = entry::find(step.writer.view(), form.keys(&entry.owner))?;
-            others.retain(|it| it.0 != id);
-            others.retain(|it| {
-                !SightMutant::BlockStaysInSource.is_planted()
-                    || it.1.restrictions.is_empty()
-                    || it.1.latest.source == form.source
-            });
+        let is_same_entry = entry.forms().any(|it| it.is_like(&line, true));
+        let has_new_category = author != Author::Bureau && entry.forms().all(|it| it.category != line.category);
+        if author != Author::Bureau {
             // An alert that stays the entry it was does not return, even if the bureau has ended its duplicate.
-            if author != Author::Bureau && step.caller.is_some() && (is_entering || !entry.is_entry_of(&form)) {
-                ends::hold_back(step, &mut others, &form)?;
+            let meets_others = is_entering || !is_same_entry;
+            if meets_others && step.caller.is_some() {
+                ends::hold_back(step, &mut others, &line)?;
             }
-            if author != Author::Bureau
-                && !is_entering
-                && !entry.limits.is_empty()
-                && entry.decided.iter().all(|it| !form.has_subject(&it.subjects))
-                && last.is_some_and(|it| are_unrelated(it, alert))
+            if !is_same_entry {
+                let is_stranger = !entry.limits.is_empty()
+                    && entry.all_forms().all(|it| !line.has_subject(&it.subjects))
+                    && last.is_some_and(|it| are_unrelated(it, alert));
+                this.set_aside = is_stranger.then(|| entry.set_limits_aside());
+                entry.replace(line.clone());
+            }
+            // Either outcome could be wrong: a disclosure, or a discreet check in place of an arrest.
+            this.is_doubtful = (has_new_category && entry.limits.is_covert()).then_some(true);
+            for (other_id, other) in others.iter().filter(|it| meets_others && it.1.end.is_none()) {
+                if other.limits_reach(&line) {
+                    entry.limits = entry.limits.and(&other.limits, &entry.owner.party).map_err(disjoint)?;
+                    this.taken.extend(other.is_set_aside.then_some(*other_id));
+                }
+            }
+            if !SightMutant::ListDropsLimits.is_planted()
+                && entry.limits.impose(alert, last, rules).map_err(disjoint)?
             {
-                this.set_aside = Some(entry.set_limits_aside());
+                let [core, action] = [
+                    alert.core.as_ref().map(Message::encode_to_vec),
+                    alert.action.as_ref().map(Message::encode_to_vec),
+                ];
+                *content = with_section(content, sections::CORE, core.as_deref())?;
+                *content = with_section(content, sections::ACTION, action.as_deref())?;
+                entry.limited_in = Some(version);
             }
+        }
+        // No list can overwrite an alert without a reference.
+        if author != Author::List && line.reference.is_some() {
+            entry.limits.follow_edit(&old_limits, &Limits::of(alert, rules));
+        }
+
+        let form = Form { category: rules.resolve(lists::CATEGORY, category_of(alert)).into(), ..line.clone() };
+        let mut reaching = BTreeSet::new();
+        if may_match {
+            let former = (!is_entering).then_some(&former);
             let meeting =
-                Meeting { alert, form: &form, former: (!is_entering).then_some(&former), author, is_transfer };
+                Meeting { alert, line: &line, form: &form, former, is_put: author == Author::Bureau && !is_transfer };
             let orders = |entry: &Entry| BTreeSet::from_iter(entry.standing(now_ms).map(|it| it.order));
             let earlier = orders(&entry);
-            this.meet(step, &mut entry, &meeting, others, &restrictions)?;
+            reaching = this.meet(step, &mut entry, &meeting, others, &restrictions)?;
             if orders(&entry).is_subset(&earlier) {
                 this.copied_from = None;
             } else {
@@ -178,66 +211,40 @@ impl Decided {
                 entry.restricted_in = Some(version);
             }
         }
-        if !form.subjects.is_empty() && !form.has_subject(&former.subjects) {
-            let is_meant = |it: &Held| match &it.role {
-                Role::Original(reach) => reach.detached.is_some() || form.has_subject(&reach.subjects),
-                Role::Copy(cause) => cause.as_ref() == Some(&former),
+        if has_new_category || !form.subjects.is_empty() && !form.has_subject(&former.subjects) {
+            let is_meant = |it: &Held| match it.reach() {
+                Some(reach) => {
+                    reach.detached.is_some() || form.has_subject(&reach.subjects) && it.has_category_of(&form)
+                }
+                None => reaching.contains(&it.order),
             };
-            this.is_doubtful = Some(!entry.standing(now_ms).all(is_meant));
+            this.is_doubtful = this.is_doubtful.or(Some(!entry.standing(now_ms).all(is_meant)));
         }
-
-        if author != Author::Bureau
-            && !SightMutant::ListDropsLimits.is_planted()
-            && entry.limits.impose(alert, last, rules).map_err(disjoint)?
-        {
-            let [core, action] =
-                [alert.core.as_ref().map(Message::encode_to_vec), alert.action.as_ref().map(Message::encode_to_vec)];
-            *content = with_section(content, sections::CORE, core.as_deref())?;
-            *content = with_section(content, sections::ACTION, action.as_deref())?;
-            entry.limited_in = Some(version);
-        }
-        // No list can overwrite an alert without a reference.
-        if author != Author::List && form.reference.is_some() {
-            let limits = entry.limits.clone();
-            entry.limits.follow_edit(&old_limits, &Limits::of(alert, rules));
-            if entry.limits != limits {
-                entry.mark_decided(&former);
-                entry.limits_before = None;
-            }
-        }
-        let stored = rules.resolve(lists::CATEGORY, category_of(alert));
-        let listed = former.categories().map(String::as_str);
-        let other = [stored].into_iter().chain(listed).find(|it| *it != form.category);
-        let other_category = other.filter(|_| entry.limits.is_covert()).map(str::to_owned);
-        entry.follow(Form { other_category, ..form });
+        entry.follow(line);
+        entry.follow(form);
         entry.written_in = Some(version);
         let restrictions = orders::materialise(&entry, restrictions);
         check_length(&restrictions, limits::RESTRICTIONS_MAX, limits::LIFE_BYTES_MAX, orders::TOO_MANY)?;
         Ok(Self { restrictions: Some(restrictions), entry: Some(entry), ..this })
     }
 
-    /// Adds the decisions of `others` that reach the content to `own`. `over` are the alert's earlier restrictions.
+    /// Adds the restrictions of `others` that reach the content to `own`, and returns their orders. `over` are the
+    /// alert's earlier restrictions.
     fn meet(
         &mut self,
         step: &Context<'_, '_>,
         own: &mut Entry,
-        Meeting { alert, form, former, author, is_transfer }: &Meeting<'_>,
+        Meeting { alert, line, form, former, is_put }: &Meeting<'_>,
         others: Vec<(AlertId, Entry)>,
         over: &[pb::Restriction],
-    ) -> Applied<()> {
-        let (mut reaching, now_ms) = (BTreeSet::<Key>::new(), step.now_ms());
-        // A mistaken change that is taken back leaves no limits.
-        let returns_to = |cause: &Form| cause.category == form.category && form.has_subject(&cause.subjects);
-        if let Some((_, limits)) = own.limits_before.take_if(|it| returns_to(&it.0)) {
-            own.limits = limits;
-            own.decided.retain(|it| Some(it) != *former);
-        }
+    ) -> Applied<BTreeSet<Key>> {
+        let (mut reaching, now_ms) = (BTreeSet::new(), step.now_ms());
         for (id, other) in others {
             // An entry that the bureau ended, and that has not held the content back, is another case. Only the bureau
             // itself can take it up again.
-            let has_reference = other.has_reference_of(form);
-            let is_open = other.end.is_none() || *author == Author::Bureau && !is_transfer && has_reference;
-            let is_entry = is_open && former.is_none() && other.is_entry_of(form);
+            let has_reference = other.has_reference_of(line);
+            let is_open = other.end.is_none() || *is_put && has_reference;
+            let is_entry = is_open && former.is_none() && other.is_entry_of(line);
             let is_successor =
                 is_entry && has_reference && alerts::load(step.writer, id)?.is_none_or(|it| it.is_ended());
             for held in &other.restrictions {
@@ -263,18 +270,6 @@ impl Decided {
                     self.copied_from.get_or_insert(id);
                 }
             }
-            if *author != Author::Bureau && is_open && other.limits_reach(form, *former) {
-                let limits = own.limits.and(&other.limits, &own.owner.party).map_err(disjoint)?;
-                if limits != own.limits {
-                    let before = std::mem::replace(&mut own.limits, limits);
-                    own.limits_before = own.limits_before.take().or(former.map(|it| (it.clone(), before)));
-                    own.mark_decided(form);
-                }
-                if other.is_set_aside {
-                    other.decided.iter().for_each(|it| own.mark_decided(it));
-                    self.taken.push(id);
-                }
-            }
             // An erasure alone is not taken over, and its reference may be another alert's by now.
             let is_erasure = other.is_erased() && other.restrictions.is_empty() && other.limits.is_empty();
             if is_successor && !is_erasure {
@@ -282,16 +277,13 @@ impl Decided {
                 self.taken.push(id);
             }
         }
-        // Nor does it leave a copy. But a list's category does not take the bureau's covert one back.
-        let stays_covert = *author != Author::Bureau && own.limits.is_covert();
-        let is_taken_back = |cause: &Form| {
-            returns_to(cause) && !(stays_covert && former.is_some_and(|it| it.has_subject(&cause.subjects)))
-        };
+        // A mistaken change that is taken back leaves no copy.
+        let returns_to = |cause: &Form| cause.category == form.category && form.has_subject(&cause.subjects);
         own.restrictions.retain(|held| match &held.role {
-            Role::Copy(Some(cause)) => held.is_exemption() || reaching.contains(&held.order) || !is_taken_back(cause),
+            Role::Copy(Some(cause)) => held.is_exemption() || reaching.contains(&held.order) || !returns_to(cause),
             _ => true,
         });
-        Ok(())
+        Ok(reaching)
     }
 
     /// Gives `alert`, whose life cycle is otherwise complete, its restrictions.
@@ -320,9 +312,11 @@ impl Decided {
             copied_from = copied_from.or(reviews::read(step.writer.view(), other)?.and_then(|it| it.blocked_like));
             ends::note_takeover(step, other)?;
         }
+        let is_restricted = entry.standing(step.now_ms()).next().is_some();
+        let may_be_wrong = is_restricted || entry.limits.is_covert();
         reviews::change(step.writer, id, |review| {
-            review.blocked_like = review.blocked_like.or(copied_from);
-            review.has_changed_subject = self.is_doubtful.unwrap_or(review.has_changed_subject);
+            review.blocked_like = review.blocked_like.or(copied_from).filter(|_| is_restricted);
+            review.has_changed_subject = self.is_doubtful.unwrap_or(review.has_changed_subject) && may_be_wrong;
         })?;
         entry.store(step.writer, id)
     }
@@ -331,15 +325,17 @@ impl Decided {
 /// New content that may meet decisions about other alerts.
 struct Meeting<'a> {
     alert: &'a pb::Alert,
+    /// As its author wrote it.
+    line: &'a Form,
+    /// As it is stored, within the limits.
     form: &'a Form,
     /// The content that it replaces, if that has met them already.
     former: Option<&'a Form>,
-    author: Author,
-    /// The author is then the former owner's bureau.
-    is_transfer: bool,
+    /// The owner's own bureau wrote it.
+    is_put: bool,
 }
 
-/// For each stored version of an alert. Its review ends with its last restriction.
+/// For each stored version of an alert. Its review ends with its last restriction, unless the bureau made it covert.
 pub(in crate::state) fn note_version(
     writer: &mut Writer<'_>,
     id: AlertId,
@@ -354,7 +350,10 @@ pub(in crate::state) fn note_version(
     }
     let was_restricted = before.is_ended() || is_restricted(&before.alert, before.stored.header.changed_at_ms);
     if was_restricted && !after.is_ended() && !is_restricted(&after.alert, writer.meta.time_ms) {
-        reviews::change(writer, id, |review| (review.blocked_like, review.has_changed_subject) = (None, false))?;
+        let is_covert = Entry::read(writer.view(), id)?.is_some_and(|it| it.limits.is_covert());
+        reviews::change(writer, id, |review| {
+            (review.blocked_like, review.has_changed_subject) = (None, review.has_changed_subject && is_covert)
+        })?;
     }
     Ok(())
 }

@@ -1,9 +1,9 @@
 //! The bureau's cancellations, erasures and transfers. Each holds back the list entry of its alert.
 
 use super::{
-    entry::{self, End, EndKind, Entry},
+    entry::{self, End, EndKind, Entry, Listed, Role},
     form::{Form, Owner},
-    is_enabled, migration,
+    is_enabled, migration, orders,
 };
 use crate::{
     alert::{AlertId, retention::history_until},
@@ -13,25 +13,19 @@ use crate::{
     state::{
         ViewError,
         alerts::Loaded,
-        context::{Applied, Context, Refusal, invalid},
+        command::Rejection,
+        context::{Applied, Context, Refusal},
         exchange::{erasure::is_purge, lineage::came_from_feed},
         family::{self, Due, Family},
     },
 };
 
-const HELD_BACK: &str = "the bureau has cancelled, erased or transferred the alert of this entry, so no list brings it \
-    back; to issue it again, put it as a new alert, without any 'sync:' keyword";
-
 /// The reason with which a run cancels an alert that its list no longer has.
 pub(in crate::state) const UNLISTED: &str = "withdrawn";
 
-/// True for the text of a `Rejection::Invalid` that holds an entry back.
-pub fn is_refusal(message: &str) -> bool {
-    message == HELD_BACK && !SightMutant::DecidedIsGap.is_planted()
-}
-
-pub(in crate::state) fn held_back() -> Refusal {
-    invalid("core.source", HELD_BACK)
+pub(in crate::state) fn held_back(is_guess: bool) -> Refusal {
+    if SightMutant::DecidedIsGap.is_planted() { Rejection::DuplicateSource } else { Rejection::HeldBack { is_guess } }
+        .into()
 }
 
 /// Rejects a list's content if one of `others` has ended its entry, and notes there that the list still has it.
@@ -39,25 +33,34 @@ pub(super) fn hold_back(step: &mut Context<'_, '_>, others: &mut [(AlertId, Entr
     let authority = step.caller.map_or("", |it| &it.authority);
     let mut records = step.rules.sources().iter();
     let record = records.find(|it| it.system.eq_ignore_ascii_case(&form.source) && it.authority == authority);
-    let listed = record.map_or(0..u64::MAX, |it| it.progress.since_last_list());
-    let mut is_held_back = false;
+    // A restore has no caller, and renumbers nothing.
+    let unrecorded = if step.caller.is_some() { 0..u64::MAX } else { 0..0 };
+    let since_last_list = record.map_or(unrecorded, |it| it.progress.since_last_list());
+    let (revision, mut is_guess) = (step.writer.meta.revision, None);
     for (id, entry) in others.iter_mut().filter(|it| it.1.end.is_some() && it.1.is_entry_of(form)) {
-        let is_certain = entry.has_reference_of(form) || form.has_warrant;
-        let Some(End { kind, listed: (reference, revision) }) = &mut entry.end else { continue };
+        let is_certain = entry.has_reference_of(form) || form.has_warrant || entry.is_erased();
+        let Some(End { listed, .. }) = &mut entry.end else { continue };
         // A person can go missing twice. So another reference is the same entry only if it replaces the earlier one.
-        if is_certain || *kind == EndKind::Erased || *reference == form.reference || listed.contains(revision) {
-            (*reference, *revision) = (form.reference, step.writer.meta.revision);
-            entry.clone().store(step.writer, *id)?;
-            is_held_back = true;
-        }
+        let guessed_in = match () {
+            () if is_certain => 0,
+            () if listed.bare_reference == form.bare_reference => listed.guessed_in,
+            () if since_last_list.contains(&listed.revision) => since_last_list.end.min(revision),
+            () => continue,
+        };
+        *listed = Listed { guessed_in, ..Listed::certainly(form, revision) };
+        entry.clone().store(step.writer, *id)?;
+        // A guess is reported until a whole sync has ended with it.
+        is_guess = Some(is_guess.unwrap_or(true) && guessed_in > since_last_list.start);
     }
-    if is_held_back { Err(held_back()) } else { Ok(()) }
+    is_guess.map_or(Ok(()), |it| Err(held_back(it)))
 }
 
 /// What the bureau has decided about a line whose reference leads to no alert in force.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(in crate::state) enum Verdict {
-    HeldBack,
+    HeldBack {
+        is_guess: bool,
+    },
     /// It has ended the alert that had this reference, but the line is another case.
     OtherCase,
     Undecided,
@@ -70,7 +73,7 @@ pub(in crate::state) fn judge(step: &mut Context<'_, '_>, earlier: AlertId, aler
     let mut others = entry::find(step.writer.view(), form.keys(&Owner::of(alert, step.rules)))?;
     let has_ended = |it: &Entry| it.end.is_some() && form.reference.is_some_and(|own| it.references.contains(&own));
     match hold_back(step, &mut others, &form) {
-        Err(Refusal::Rejected(_)) => Ok(Verdict::HeldBack),
+        Err(Refusal::Rejected(it)) => Ok(Verdict::HeldBack { is_guess: it == Rejection::HeldBack { is_guess: true } }),
         other => other
             .map(|()| if others.iter().any(|it| has_ended(&it.1)) { Verdict::OtherCase } else { Verdict::Undecided }),
     }
@@ -93,7 +96,7 @@ fn end(entry: &mut Entry, kind: EndKind, revision: u64) {
     // No list has an alert without a reference.
     let mutant = if kind == EndKind::Erased { SightMutant::ErasedReturns } else { SightMutant::CancelledReturns };
     if entry.latest.reference.is_some() && !mutant.is_planted() {
-        entry.end = Some(End { kind, listed: (entry.latest.reference, revision) });
+        entry.end = Some(End { kind, listed: Listed::certainly(&entry.latest, revision) });
     }
 }
 
@@ -113,22 +116,37 @@ fn transfer_id(former: &Owner, id: AlertId) -> AlertId {
     AlertId::from_bytes(former.key(&hash(id)))
 }
 
-/// Keeps the former owner's side of a transfer under an id of its own. The other decisions move with the alert.
+/// Returns the former owner's side of a transfer. An order stays with the bureau that gave it, and the alert takes a copy
+/// along. If the alert returns to an owner, it gets that owner's orders back. `over` are its earlier restrictions.
+pub(super) fn transfer(
+    step: &Context<'_, '_>,
+    id: AlertId,
+    entry: &mut Entry,
+    to: &Owner,
+    over: &[pb::Restriction],
+) -> Result<Entry, ViewError> {
+    let Entry { owner, latest, edited, references, mut restrictions, .. } = entry.clone();
+    restrictions.retain(|it| it.reach().is_some());
+    entry.restrictions.retain(|it| !it.is_detached());
+    entry.restrictions.iter_mut().for_each(|it| it.role = Role::Copy(None));
+    for held in Entry::read(step.writer.view(), transfer_id(to, id))?.unwrap_or_default().restrictions {
+        orders::add(entry, held, over);
+    }
+    Ok(Entry { owner, latest, edited, references, restrictions, ..Entry::default() })
+}
+
+/// Keeps the result of [`transfer`] under an id of its own.
 pub(super) fn note_transfer(
     step: &mut Context<'_, '_>,
     id: AlertId,
-    former: Entry,
+    mut former: Entry,
     to: &Owner,
 ) -> Result<(), ViewError> {
     // A return ends the earlier transfer.
     Entry::default().store(step.writer, transfer_id(to, id))?;
-    // The limits keep the earlier forms.
-    let Entry { owner, latest, decided, references, limits, .. } = former;
-    let (id, mut entry) =
-        (transfer_id(&owner, id), Entry { owner, latest, decided, references, limits, ..Entry::default() });
-    end(&mut entry, EndKind::Closed, step.writer.meta.revision);
+    end(&mut former, EndKind::Closed, step.writer.meta.revision);
     let until_ms = history_until(&pb::Alert::default(), step.rules, step.now_ms());
-    keep_until(step, id, entry, until_ms)
+    keep_until(step, transfer_id(&former.owner, id), former, until_ms)
 }
 
 /// Keeps the limits that the alert `of` had for its former subject, for one history period.

@@ -20,24 +20,24 @@ use crate::{
     },
 };
 
-/// An entry keeps the forms of its first decision and of its latest ones.
-const DECIDED_FORMS_MAX: usize = 4;
+/// Bounds each of an entry's lists of earlier forms. The first one and the newest ones stay.
+const FORMS_MAX: usize = 16;
 /// Stands for every category in the list of an owner's decided categories.
 const ANY_CATEGORY: &str = "*";
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct Entry {
     pub owner: Owner,
-    /// The latest content as its author wrote it, before any limits were imposed.
+    /// The stored content.
     pub latest: Form,
-    /// The content as it was when the bureau narrowed its audience.
-    pub decided: Vec<Form>,
+    /// The content that the bureau has changed. Its list may still have the entry like this.
+    pub edited: Vec<Form>,
+    /// The content that a list has replaced under the limits. Only they reach it, because the list may have moved it.
+    pub replaced: Vec<Form>,
     /// Each `Form::reference` that the alert has had since its first decision.
     pub references: BTreeSet<Key>,
     pub restrictions: Vec<Held>,
     pub limits: Limits,
-    /// Its content and limits before a change brought it the limits of another alert.
-    pub limits_before: Option<(Form, Limits)>,
     /// It has no alert, and only keeps limits until a list has their subject again.
     pub is_set_aside: bool,
     pub end: Option<End>,
@@ -81,8 +81,23 @@ pub(super) struct Reach {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(super) struct End {
     pub kind: EndKind,
-    /// The reference under which a list last had the entry, and the revision at that time.
-    pub listed: (Option<Key>, u64),
+    pub listed: Listed,
+}
+
+/// Where and when a list last had an ended entry.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub(super) struct Listed {
+    pub source: String,
+    pub bare_reference: Option<Key>,
+    pub revision: u64,
+    /// The first revision of the sync in which this reference replaced the former one; 0 for a certain reference.
+    pub guessed_in: u64,
+}
+
+impl Listed {
+    pub fn certainly(form: &Form, revision: u64) -> Self {
+        Self { source: form.source.clone(), bare_reference: form.bare_reference, revision, guessed_in: 0 }
+    }
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -111,12 +126,18 @@ impl Held {
     pub fn reaches(&self, form: &Form, references: &BTreeSet<Key>) -> bool {
         let Some(reach) = self.reach() else { return false };
         let has_reference = reach.detached.is_none() && form.reference.is_some_and(|it| references.contains(&it));
+        (has_reference || form.has_subject(&reach.subjects)) && self.has_category_of(form)
+    }
+
+    /// True if it is an original that is meant for the category of `form`.
+    pub fn has_category_of(&self, form: &Form) -> bool {
+        let Some(reach) = self.reach() else { return false };
         // A flag's substitute action was chosen for one category. On a covert alert it could warn the subject.
         let spans_categories = self.restriction.kind() != pb::RestrictionKind::Flagged
             && (self.restriction.whole_person()
                 || reach.whole_sources.contains(&form.source)
                 || SightMutant::BlockSpansCategories.is_planted());
-        (has_reference || form.has_subject(&reach.subjects)) && (spans_categories || reach.category == form.category)
+        spans_categories || reach.category == form.category
     }
 }
 
@@ -176,26 +197,41 @@ pub(super) fn scan_restricted<E: From<ViewError>>(
     Ok(())
 }
 
+fn push_bounded(forms: &mut Vec<Form>, form: Form) {
+    if !forms.contains(&form) {
+        if forms.len() == FORMS_MAX {
+            forms.remove(1);
+        }
+        forms.push(form);
+    }
+}
+
 impl Entry {
     pub fn new(alert: &pb::Alert, rules: &RuleSet) -> Self {
-        let mut entry = Self { owner: Owner::of(alert, rules), ..Self::default() };
-        entry.follow(Form::of(alert, rules));
-        entry
+        Self::of(Owner::of(alert, rules), Form::of(alert, rules))
     }
 
-    pub fn follow(&mut self, latest: Form) {
-        self.references.extend(latest.reference);
-        self.latest = latest;
+    pub fn of(owner: Owner, latest: Form) -> Self {
+        Self { owner, references: latest.reference.into_iter().collect(), latest, ..Self::default() }
     }
 
-    /// Remembers content that the limits were meant for.
-    pub fn mark_decided(&mut self, form: &Form) {
-        if !self.decided.contains(form) {
-            if self.decided.len() == DECIDED_FORMS_MAX {
-                self.decided.remove(1);
-            }
-            self.decided.push(form.clone());
+    /// The same entry gets new content. It stays known by each earlier form that the new one is not like.
+    pub fn follow(&mut self, new: Form) {
+        self.references.extend(new.reference);
+        push_bounded(&mut self.edited, std::mem::replace(&mut self.latest, new));
+        self.edited.retain(|it| !it.is_like(&self.latest, true));
+    }
+
+    /// A list makes the alert another entry.
+    pub fn replace(&mut self, new: Form) {
+        let former = [std::mem::replace(&mut self.latest, new)];
+        for form in std::mem::take(&mut self.edited).into_iter().chain(former).filter(|_| !self.limits.is_empty()) {
+            push_bounded(&mut self.replaced, form);
         }
+    }
+
+    fn has_decision(&self) -> bool {
+        !self.restrictions.is_empty() || !self.limits.is_empty() || self.end.is_some()
     }
 
     pub fn is_erased(&self) -> bool {
@@ -207,21 +243,17 @@ impl Entry {
         self.restrictions.iter().filter(move |it| !is_over(&it.restriction, now_ms))
     }
 
-    /// True if `new` is the same case as the `known` form of this entry, under its reference or one that replaces it.
+    /// True if `new` is the `known` form of this entry, under its reference or one that may replace it.
     fn continues(&self, known: &Form, new: &Form) -> bool {
-        let has_reference = new.reference.is_some_and(|it| self.references.contains(&it));
-        let has_subject = new.has_subject(&known.subjects)
-            || has_reference && (known.subjects.is_empty() || !known.sounds.is_disjoint(&new.sounds));
+        let listed = self.end.as_ref().map(|it| &it.listed);
+        let has_source = known.source == new.source || listed.is_some_and(|it| it.source == new.source);
         let is_renumbered = match self.end.as_ref().map(|it| it.kind) {
             Some(EndKind::Discarded) => false,
-            Some(EndKind::Erased) => known.has_warrant || known.source == new.source,
-            Some(EndKind::Closed) | None => {
-                known.has_warrant || known.source == new.source && known.is_synchronised && new.is_synchronised
-            }
+            _ if known.has_warrant || listed.is_some_and(|it| it.bare_reference == new.bare_reference) => true,
+            Some(EndKind::Erased) => has_source,
+            Some(EndKind::Closed) | None => has_source && known.is_synchronised && new.is_synchronised,
         };
-        has_subject
-            && known.categories().any(|it| new.categories().any(|other| it == other))
-            && known.case.is_none_or(|case| Some(case) == new.case)
+        known.is_like(new, new.reference.is_some_and(|it| self.references.contains(&it)))
             && (self.has_reference_of(new) || is_renumbered)
     }
 
@@ -231,38 +263,29 @@ impl Entry {
             || new.bare_reference.is_some_and(|it| self.forms().any(|known| known.bare_reference == Some(it)))
     }
 
-    fn forms(&self) -> impl Iterator<Item = &Form> {
-        [&self.latest].into_iter().chain(&self.decided)
+    pub fn forms(&self) -> impl Iterator<Item = &Form> {
+        [&self.latest].into_iter().chain(&self.edited)
     }
 
-    /// True if `new` is the same list entry as this alert is now.
+    pub fn all_forms(&self) -> impl Iterator<Item = &Form> {
+        self.forms().chain(&self.replaced)
+    }
+
+    /// True if `new`, the content of another alert, is the same list entry.
     pub fn is_entry_of(&self, new: &Form) -> bool {
-        let is_current = |it: &&Form| **it == self.latest || self.latest.has_subject(&it.subjects);
-        self.forms().filter(is_current).any(|known| self.continues(known, new))
+        self.forms().any(|known| self.continues(known, new))
     }
 
-    /// True if its limits apply to a new alert, or to one that changes from `former`. A list that shifts its numbers
-    /// moves the entry that the bureau narrowed to another alert.
-    pub fn limits_reach(&self, new: &Form, former: Option<&Form>) -> bool {
-        match former {
-            None => self.forms().any(|known| self.continues(known, new)),
-            Some(former) => self.decided.iter().any(|it| self.continues(it, new) && !self.continues(it, former)),
-        }
+    /// True if its limits apply to `new`, the content of another alert.
+    pub fn limits_reach(&self, new: &Form) -> bool {
+        self.all_forms().any(|known| self.continues(known, new))
     }
 
     /// Takes its limits out, for a list that has put another subject under its reference.
     pub fn set_limits_aside(&mut self) -> Self {
-        let (limits, mut decided) = (std::mem::take(&mut self.limits), std::mem::take(&mut self.decided));
-        decided.push(self.latest.clone());
-        self.limits_before = None;
-        Self {
-            owner: self.owner.clone(),
-            latest: self.latest.clone(),
-            decided,
-            limits,
-            is_set_aside: true,
-            ..Self::default()
-        }
+        let (limits, replaced) = (std::mem::take(&mut self.limits), std::mem::take(&mut self.replaced));
+        let Self { owner, latest, edited, .. } = self.clone();
+        Self { owner, latest, edited, replaced, limits, is_set_aside: true, ..Self::default() }
     }
 
     /// Removes the free texts, which can name a person or a case.
@@ -272,23 +295,24 @@ impl Entry {
 
     /// Removes the hashes of the subject. The decisions then reach the alert's references alone.
     pub fn forget_subjects(&mut self) {
-        self.decided.iter_mut().chain([&mut self.latest]).for_each(|it| (it.subjects, it.sounds) = Default::default());
+        for form in self.edited.iter_mut().chain(&mut self.replaced).chain([&mut self.latest]) {
+            (form.subjects, form.sounds) = Default::default();
+        }
         self.restrictions.retain(|it| !it.is_detached());
-        self.limits_before = None;
         for held in &mut self.restrictions {
             match &mut held.role {
                 Role::Original(reach) => reach.subjects.clear(),
                 Role::Copy(former) => *former = None,
             }
         }
-        if self.references.is_empty() {
+        if self.references.is_empty() || !self.has_decision() {
             *self = Self::default();
         }
     }
 
     fn index_keys(&self) -> BTreeSet<Key> {
         let reaches = self.restrictions.iter().filter_map(Held::reach).map(|it| &it.subjects);
-        let subjects = self.forms().map(|it| &it.subjects).chain(reaches).flatten();
+        let subjects = self.all_forms().map(|it| &it.subjects).chain(reaches).flatten();
         let of_owner = subjects.chain(self.restrictions.iter().map(|it| &it.order)).map(|it| self.owner.key(it));
         of_owner.chain(self.references.iter().copied()).collect()
     }
@@ -297,7 +321,7 @@ impl Entry {
         let of_reach =
             |(held, reach): (&Held, &'_ Reach)| held.restriction.whole_person() || !reach.whole_sources.is_empty();
         let reaches = || self.restrictions.iter().filter_map(|held| Some((held, held.reach()?)));
-        let named = self.forms().flat_map(Form::categories).chain(reaches().map(|it| &it.1.category));
+        let named = self.all_forms().map(|it| &it.category).chain(reaches().map(|it| &it.1.category));
         named.map(String::as_str).chain(reaches().any(of_reach).then_some(ANY_CATEGORY))
     }
 
@@ -309,13 +333,13 @@ impl Entry {
         Self::read(view, id)?.ok_or_else(|| ViewError(format!("the decisions about alert {id} are missing")))
     }
 
-    /// Replaces the entry of an alert, and updates the index. An entry without a decision is deleted.
+    /// Replaces the entry of an alert, and updates the index. An entry without a decision or an edit is deleted.
     pub fn store(mut self, writer: &mut Writer<'_>, id: AlertId) -> Result<(), ViewError> {
         self.restrictions.retain(|it| !is_over(&it.restriction, writer.meta.time_ms) || it.is_exemption());
-        if self.limits.is_empty() && self.end.is_none() {
-            self.decided.clear();
+        if self.limits.is_empty() {
+            self.replaced.clear();
         }
-        let new = Some(self).filter(|it| !it.restrictions.is_empty() || !it.limits.is_empty() || it.end.is_some());
+        let new = Some(self).filter(|it| it.has_decision() || !it.edited.is_empty() && !it.references.is_empty());
         let old = Self::read(writer.view(), id)?;
         if old == new {
             return Ok(());

@@ -61,8 +61,6 @@ pub(super) struct Form {
     /// In upper case.
     pub source: String,
     pub category: String,
-    /// An alert that the bureau made covert has that category, and the one in its list. This is the other of the two.
-    pub other_category: Option<String>,
     /// The reference with its owner and source. It is an index key.
     pub reference: Option<Key>,
     /// The reference alone, which a renamed source keeps.
@@ -86,7 +84,6 @@ impl Form {
         let dates = [decision.map(|it| &it.decided_at), core.map(|it| &it.valid_from)].map(|it| it.and_then(field_ms));
         Self {
             category: rules.resolve(lists::CATEGORY, category_of(alert)).into(),
-            other_category: None,
             reference: scope.reference_key(alert, rules),
             bare_reference: source.filter(|it| !it.reference.is_empty()).map(|it| hash(&it.reference)),
             subjects: SubjectKeys::in_any_spelling(alert),
@@ -98,8 +95,11 @@ impl Form {
         }
     }
 
-    pub fn categories(&self) -> impl Iterator<Item = &String> {
-        [&self.category].into_iter().chain(&self.other_category)
+    /// True if `new` has the same subject, category and case.
+    pub fn is_like(&self, new: &Self, has_reference: bool) -> bool {
+        let has_subject = new.has_subject(&self.subjects)
+            || has_reference && (self.subjects.is_empty() || !self.sounds.is_disjoint(&new.sounds));
+        has_subject && self.category == new.category && self.case.is_none_or(|case| Some(case) == new.case)
     }
 
     pub fn has_subject(&self, subjects: &BTreeSet<SubjectKey>) -> bool {

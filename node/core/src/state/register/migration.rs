@@ -6,7 +6,7 @@ use super::{
     content::Author,
     ends,
     entry::{Entry, Role},
-    form::{Form, Owner},
+    form::{Form, Owner, digest},
     orders,
 };
 use crate::{
@@ -18,7 +18,7 @@ use crate::{
         View, ViewError,
         alerts::{self, Loaded},
         approval::APPROVED,
-        commands::amend::ACTIVATED,
+        commands::{amend::ACTIVATED, upsert::read_source_entry},
         context::{Applied, Context},
         exchange::read,
         family::{self, Family},
@@ -61,12 +61,9 @@ fn convert(step: &mut Context<'_, '_>, id: AlertId) -> Result<(), ViewError> {
     let last = alerts::load(step.writer, id)?.map(|it| it.last_content(step.writer.view(), id)).transpose()?.flatten();
     let (source, category) = (old.scope.source.clone(), old.category.clone());
     let named = Form { source, category, subjects: old.all_subjects(), ..Form::default() };
-    let mut entry = Entry {
-        owner: Owner { party: old.scope.party.clone(), authority: old.scope.authority.clone() },
-        references: old.references.clone(),
-        ..Entry::default()
-    };
-    entry.follow(last.map_or_else(|| named.clone(), |it| Form::of(&it, step.rules)));
+    let owner = Owner { party: old.scope.party.clone(), authority: old.scope.authority.clone() };
+    let mut entry = Entry::of(owner, last.map_or_else(|| named.clone(), |it| Form::of(&it, step.rules)));
+    entry.references.extend(&old.references);
     for restriction in old.restrictions.iter().filter(|it| !is_over(it, step.now_ms())) {
         let mut held = orders::original(restriction.clone(), id, 0, &named);
         if let Role::Original(reach) = &mut held.role {
@@ -102,10 +99,9 @@ fn register(step: &mut Context<'_, '_>, id: AlertId) -> Result<(), ViewError> {
     let (view, rules) = (step.writer.view(), step.rules);
     let Some(last) = loaded.last_content(view, id)? else { return Ok(()) };
     // A later alert may have its reference.
-    if crate::state::commands::upsert::read_source_entry(view, &last)?.is_none_or(|it| it.id != id) {
-        return Ok(());
-    }
-    let (mut limits, mut decided, mut before, mut was_in_force) = (Limits::default(), None, None::<pb::Alert>, false);
+    let Some(source) = read_source_entry(view, &last)?.filter(|it| it.id == id) else { return Ok(()) };
+    let is_put = source.has_had_no_line() && digest(&last).is_none();
+    let (mut limits, mut listed, mut before, mut was_in_force) = (Limits::default(), None, None::<pb::Alert>, false);
     alerts::scan_versions(view, id, loaded.stored.clone(), |stored| {
         let version = Loaded::new(view, stored)?;
         if version.is_ended() {
@@ -113,24 +109,23 @@ fn register(step: &mut Context<'_, '_>, id: AlertId) -> Result<(), ViewError> {
         }
         let is_edit = ["update", APPROVED].contains(&version.stored.header.change.as_str())
             && Author::of(before.as_ref(), &version.alert) == Author::Bureau;
-        let (own, earlier) = (Limits::of(&version.alert, rules), limits.clone());
+        let own = Limits::of(&version.alert, rules);
         match &before {
             Some(before) if is_edit => limits.follow_edit(&Limits::of(before, rules), &own),
+            None if is_put => limits = own,
             // A limit that a list has removed since is not imposed again.
             _ if own.and(&limits, "").ok() != Some(own) => limits = Limits::default(),
             _ => {}
         }
-        if limits != earlier && earlier.is_empty() {
-            decided = before.take();
-        }
+        listed = listed.take().or(before.take()).filter(|_| is_edit);
         was_in_force = !matches!(version.state(), pb::AlertState::Draft | pb::AlertState::PendingReview);
         before = Some(version.alert);
         Ok(())
     })?;
-    if !limits.is_empty() {
+    if !limits.is_empty() || listed.is_some() {
         let entry = Entry::read(view, id)?.unwrap_or_else(|| Entry::new(&last, rules));
-        Entry { limits, decided: Vec::from_iter(decided.map(|it| Form::of(&it, rules))), ..entry }
-            .store(step.writer, id)?;
+        let edited = listed.map(|it| Form::of(&it, rules)).filter(|it| !it.is_like(&entry.latest, true));
+        Entry { limits, edited: edited.into_iter().collect(), ..entry }.store(step.writer, id)?;
     }
     let tombstone = loaded.alert.lifecycle.and_then(|it| it.tombstone).unwrap_or_default();
     let reason = tombstone.reason.unwrap_or_default().value;
@@ -142,6 +137,16 @@ fn register(step: &mut Context<'_, '_>, id: AlertId) -> Result<(), ViewError> {
         ends::note_cancellation(step, (id, &last), &reason)?;
     }
     Ok(())
+}
+
+/// Adds its random read to `records`.
+fn is_put_with_limits(step: &Context<'_, '_>, stored: &StoredAlert, records: &mut usize) -> Result<bool, ViewError> {
+    let alert = pb::Alert { core: Some(stored.section(sections::CORE)?), ..Default::default() };
+    if Limits::of(&alert, step.rules).is_empty() {
+        return Ok(false);
+    }
+    *records += 1;
+    Ok(read_source_entry(step.writer.view(), &alert)?.is_some_and(|it| it.has_had_no_line()))
 }
 
 /// Takes one step. Returns false if there is nothing to do.
@@ -159,6 +164,7 @@ pub(in crate::state) fn advance(step: &mut Context<'_, '_>) -> Applied<bool> {
         if stored.header.version > 1
             || stored.header.state != pb::AlertState::Active as i32
             || !stored.section::<pb::Lifecycle>(sections::LIFECYCLE)?.restrictions.is_empty()
+            || is_put_with_limits(step, &stored, &mut records)?
         {
             found.extend(AlertId::from_slice(key));
         }

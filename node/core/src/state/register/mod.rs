@@ -19,7 +19,6 @@ pub(super) mod migration;
 pub(super) mod orders;
 
 pub(super) use content::{Author, Decided, note_version};
-pub use ends::is_refusal;
 use entry::Entry;
 pub use form::Keys;
 pub(super) use form::digest;
@@ -38,7 +37,7 @@ pub fn is_enabled(view: &dyn View) -> Result<bool, ViewError> {
 /// What the decisions did to one version of an alert.
 #[derive(Debug, Default)]
 pub struct Effects {
-    /// It got a restriction that was set on another alert or subject, or such a restriction awaits its review.
+    /// It got a restriction that was set on another alert or subject, or a decision about other content awaits its review.
     pub is_held_back: bool,
     /// It got limits that its list does not have.
     pub has_kept_limits: bool,

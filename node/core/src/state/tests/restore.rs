@@ -438,3 +438,13 @@ fn only_named_and_broken_commands_are_skipped() {
     assert_eq!((store.stored(3).unwrap().header.version, store.stored(4)), (1, None));
     assert!(read_revoked(&store.view).unwrap().is_empty());
 }
+
+#[test]
+fn content_that_needs_two_officers_does_not_return() {
+    let mut store = store();
+    let mut milder = pb::Alert { lifecycle: None, ..store.content(1) };
+    milder.action.get_or_insert_default().action = code("action", "protect");
+    let edit = Command::Update { id: id(1), expected_version: 0, alert: milder.encode_to_vec() };
+    let rule = Command::PutApprovalRule { categories: ["arrest".into()].into() };
+    assert_eq!(store.go_back_over(vec![edit, rule]), [(1, Kept)]);
+}

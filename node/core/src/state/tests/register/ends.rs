@@ -126,3 +126,17 @@ fn a_resent_or_delayed_line_overwrites_no_newer_one() {
     assert_eq!([send(7, 1, 1), send(7, 2, 2), send(7, 1, 1)], [Outcome::Created, Outcome::Changed, Outcome::Unchanged]);
     assert_eq!([send(8, 1, 3), send(7, 2, 2), send(7, 3, 1)], [Outcome::Changed, Outcome::Unchanged, Outcome::Changed]);
 }
+
+#[test]
+fn a_guessed_renumbering_is_reported_until_a_whole_sync_has_ended() {
+    let mut store = Store::current();
+    store.load(&[(1, synced(entry(1, 1)))]);
+    store.run(cancel(1)).unwrap();
+    for (is_guess, ends) in [(true, false), (true, true), (false, true)] {
+        store.begin_sync();
+        assert_eq!(store.run(line(2, &synced(entry(2, 1)))), Err(Rejection::HeldBack { is_guess }));
+        if ends {
+            store.end_sync();
+        }
+    }
+}

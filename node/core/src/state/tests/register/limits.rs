@@ -99,3 +99,38 @@ fn a_list_that_shares_no_purpose_with_the_bureau_is_rejected() {
         matches!(store.run(line(9, &other)), Err(Rejection::Invalid { field_path, .. }) if field_path == "core.purposes")
     );
 }
+
+#[test]
+fn a_kept_deny_leaves_the_lists_allow_list() {
+    let allow = |all: &[&str]| {
+        with(open(1), |it| {
+            it.distribution = Some(pb::Distribution { allow: sample::parties(all), ..Default::default() })
+        })
+    };
+    for (listed, stored) in [(&["DE", "FR"][..], "DE"), (&["FR"], "GB")] {
+        let mut store = Store::current();
+        store.load(&[(1, open(1))]);
+        store.edit_core(1, NARROWING[0]);
+        store.load(&[(9, allow(listed))]);
+        assert_eq!(store.content(1).core.unwrap().distribution.unwrap().allow, sample::parties(&[stored]));
+    }
+}
+
+#[test]
+fn a_lists_new_category_under_a_covert_limit_or_a_block_awaits_a_review() {
+    for is_covert in [true, false] {
+        let mut store = Store::current();
+        store.load(&[(1, open(1))]);
+        if is_covert {
+            store.edit_core(1, NARROWING[5])
+        } else {
+            store.order(1, block())
+        }
+        let is_held_back = [changed(open(1)), in_category(open(1), "missing")].map(|alert| {
+            let done = store.run(line(9, &alert)).unwrap();
+            effects(&store.view, id(1), done.version).unwrap().is_held_back
+        });
+        assert_eq!(is_held_back, [false, true]);
+        assert!(store.review_of(1).is_some_and(|it| it.has_changed_subject));
+    }
+}

@@ -44,3 +44,15 @@ fn an_alert_that_a_sync_cancelled_earlier_still_returns() {
     store.pass_days(0);
     assert_eq!(store.run(create_alert(2, &synced(entry(1, 1)))).unwrap().outcome, Outcome::Created);
 }
+
+#[test]
+fn the_limits_of_an_earlier_put_hold_and_those_of_an_earlier_import_are_its_lists() {
+    let limited = |it| with(entry(it, it), |it| it.handling = Vec::from_iter(code("handling", "counter-terrorism")));
+    let mut store = Store::following(5);
+    store.run(create_alert(1, &limited(1))).unwrap();
+    store.load(&[(2, limited(2))]);
+    store.run(Command::Enable { level: REGISTER_LEVEL }).unwrap();
+    store.pass_days(0);
+    store.load(&[(9, entry(1, 1)), (9, entry(2, 2))]);
+    assert_eq!([1, 2].map(|it| store.label(it).handling.contains("counter-terrorism")), [true, false]);
+}

@@ -15,7 +15,7 @@ use crate::state::{
     REGISTER_LEVEL,
     command::{LinePosition, Rejection, SyncStep},
     read_label, read_source,
-    register::{effects, is_refusal},
+    register::effects,
 };
 
 /// The person `subject` under the reference `reference`, without a source version or a warrant.
@@ -60,7 +60,7 @@ fn line(number: u8, alert: &pb::Alert) -> Command {
 }
 
 fn is_held_back(answer: Answer) -> bool {
-    matches!(answer, Err(Rejection::Invalid { message, .. }) if is_refusal(&message))
+    matches!(answer, Err(Rejection::HeldBack { .. }))
 }
 
 fn block() -> pb::Restriction {
