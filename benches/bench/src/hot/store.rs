@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use alert_core::{
-    alert::{AlertId, Caller, Label, LabelId, Role, RuleSet, Viewer},
+    alert::{AlertId, Caller, Label, LabelId, Moment, Role, RuleSet, Viewer},
     search::{
         LabelSource, Normaliser, SearchLimits,
         index::form::NameForm,
@@ -12,7 +12,7 @@ use alert_core::{
         {self},
     },
     state::{
-        COMMAND_LEVEL, Caches, MemoryView, View, ViewError,
+        COMMAND_LEVEL, Caches, MemoryView, Meta, View, ViewError,
         command::{Batch, Command, Proposal, RequestKey},
         founding,
         prepared::Shortcut,
@@ -31,6 +31,7 @@ pub struct MemoryStore {
     caches: Caches,
     rules: RuleSet,
     viewer: Viewer,
+    moment: Moment,
     next: u64,
 }
 
@@ -38,7 +39,9 @@ impl Default for MemoryStore {
     fn default() -> Self {
         let rules = RuleSet::defaults();
         let viewer = Viewer::of_authority(caller(Role::Search), None, &rules);
-        let mut store = Self { view: MemoryView::default(), caches: Caches::default(), rules, viewer, next: 1 };
+        let meta = Meta { time_ms: NOW_MS, ..Meta::default() };
+        let (view, caches, moment) = (MemoryView::default(), Caches::default(), Moment::of(&meta));
+        let mut store = Self { view, caches, rules, viewer, moment, next: 1 };
         for command in [founding(), Command::Enable { level: COMMAND_LEVEL }] {
             store.apply(&Self::batch(Proposal { caller: None, request: None, rules_revision: 0, command }));
         }
@@ -111,7 +114,8 @@ impl MemoryStore {
     pub fn search(&self, query: &ParsedQuery) -> usize {
         let labels = Labels(&self.view);
         let profile = self.rules.search_profile();
-        let found = search::run(&self.view, query, &self.viewer, &labels, profile, SearchLimits::default());
+        let batch = search::Batch::new(&self.view, query.normaliser, &self.viewer, &labels, profile);
+        let found = batch.and_then(|it| it.in_force(&self.rules, self.moment).search(query, SearchLimits::default()));
         found.expect("memory reads").found.len()
     }
 
