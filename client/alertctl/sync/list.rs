@@ -14,7 +14,7 @@ use alert_client::{pb, present, prost::Message, serde_json};
 use alert_formats::{
     Error, Input, Layout,
     alerts::{self, Column, Options},
-    lists::{Destination, Format, Item, Reader},
+    lists::{Destination, Format, Item, Reader, Unknown, UnknownKind},
 };
 
 use super::{loss::Details, refused, report::Report};
@@ -147,7 +147,7 @@ impl List {
             hides_rows: false,
             is_truncated: false,
         };
-        let mut builder = Builder { list, destination, report };
+        let mut builder = Builder { list, destination, ignored: &options.ignored, report };
         let mut reader = Reader::new(destination.today);
         let mut has_import_format = false;
         for path in files {
@@ -215,20 +215,39 @@ impl List {
 struct Builder<'a> {
     list: List,
     destination: &'a Destination,
+    /// Unknown fields that the user has declared to hold nothing to search.
+    ignored: &'a [String],
     report: &'a mut Report,
 }
 
 impl Builder<'_> {
     fn item(&mut self, item: Item) -> Result<(), Error> {
         match item {
-            Item::Entry(entry) => {
+            Item::Entry(mut entry) => {
+                entry.unknown.retain(|unknown| !self.is_ignored(unknown));
+                entry.unknown.iter().for_each(|unknown| self.report.count_unknown(unknown));
                 for flaw in &entry.flaws {
                     self.report.warn(flaw.flag, format_args!("{}: {}", entry.reference, flaw.message));
                 }
-                let index = self.add(self.destination.alert(&entry))?;
+                let alert = self.destination.alert(&entry);
+                if let Some(unknown) = entry.unknown.iter().find(|it| it.kind == UnknownKind::Unsearched) {
+                    // The field may name any kind of subject.
+                    let mut missing = alert.clone();
+                    missing.core.get_or_insert_default().subject_kind = 0;
+                    self.report.missing.add(Some(missing));
+                    self.report.reject(&entry.reference, &format!("the {unknown} is not searched; the rest is synced"));
+                }
+                let index = self.add(alert)?;
                 self.list
                     .by_former_reference
                     .extend(entry.former_references.iter().map(|former| (hash(former.as_bytes()), index)));
+            }
+            Item::Unknown(unknown) if self.is_ignored(&unknown) => {}
+            Item::Unknown(unknown) => {
+                self.report.count_unknown(&unknown);
+                if unknown.kind == UnknownKind::Unsearched {
+                    self.reject(None, None, &format!("the {unknown} is outside the entries, and is not searched"));
+                }
             }
             Item::Unreadable { reference, cause } => self.reject(reference, None, &cause),
             Item::Deleted(reference) => drop(self.list.deleted.insert(reference)),
@@ -237,6 +256,10 @@ impl Builder<'_> {
             }
         }
         Ok(())
+    }
+
+    fn is_ignored(&self, unknown: &Unknown) -> bool {
+        unknown.kind != UnknownKind::Measure && self.ignored.iter().any(|it| it.eq_ignore_ascii_case(&unknown.name))
     }
 
     fn reject(&mut self, reference: Option<String>, alert: Option<pb::Alert>, cause: &str) {

@@ -3,6 +3,7 @@
 use std::{collections::BTreeMap, fmt};
 
 use alert_client::present::one_line;
+use alert_formats::lists::{Unknown, UnknownKind};
 use serde_json::json;
 
 use super::{list::List, plan::Plan, record::Missing};
@@ -42,6 +43,8 @@ pub struct Report {
     unchanged: usize,
     /// The number of warnings of each kind.
     warnings: BTreeMap<String, u64>,
+    /// How often the list has each unknown field or measure.
+    unknown: BTreeMap<Unknown, u64>,
     /// Entries in the list, readable or not.
     pub entries: usize,
     pub rejected: usize,
@@ -89,6 +92,12 @@ impl Report {
         }
     }
 
+    pub fn count_unknown(&mut self, unknown: &Unknown) {
+        let has_room = self.unknown.len() < SHOWN_KINDS_MAX || self.unknown.contains_key(unknown);
+        let name = if has_room { unknown.name.clone() } else { "(others)".to_owned() };
+        *self.unknown.entry(Unknown { kind: unknown.kind, name }).or_default() += 1;
+    }
+
     pub fn reject(&mut self, reference: &str, cause: &str) {
         self.rejected += 1;
         if self.rejected <= SYNC_REJECTIONS_SHOWN_MAX && !self.is_quiet {
@@ -106,6 +115,19 @@ impl Report {
         for (kind, count) in self.warnings.iter().filter(|(_, count)| **count > SHOWN_PER_KIND_MAX) {
             say(format_args!("warning: {} more of the kind {kind}", count - SHOWN_PER_KIND_MAX));
         }
+        let mut warnings = self.warnings.clone();
+        for (unknown, count) in &self.unknown {
+            let advice = match unknown.kind {
+                UnknownKind::Unsearched => {
+                    "searches report a gap; upgrade alertctl, or pass it to --ignore-column if it has no name or number"
+                }
+                UnknownKind::Harmless => "it holds no name or number",
+                UnknownKind::Measure => "check the action of these alerts",
+            };
+            let entries = if *count == 1 { "entry" } else { "entries" };
+            say(one_line(&format!("warning: {unknown} in {count} {entries}: {advice}")));
+            *warnings.entry(unknown.to_string()).or_default() += count;
+        }
         let changes = Change::ALL.map(|change| (change.name(), &self.changes[change as usize]));
         let references = [&self.held_back[..], &self.ended].concat();
         let held_back = (if output.is_json() { "heldBack" } else { "held back" }, &references);
@@ -116,7 +138,7 @@ impl Report {
         let mut value = json!({
             "source": self.source, "format": self.format, "listDate": self.list_date, "entries": self.entries,
             "dryRun": self.is_dry_run, "complete": self.incomplete.is_none(), "incompleteBecause": self.incomplete,
-            "recorded": self.is_recorded, "warnings": self.warnings,
+            "recorded": self.is_recorded, "warnings": warnings,
         });
         counts.iter().for_each(|(name, count)| value[name] = json!(count));
         if output.is_json() {

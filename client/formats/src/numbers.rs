@@ -44,6 +44,45 @@ pub(crate) fn among_words(text: &str) -> Vec<String> {
     find(&field::line(text)).into_iter().filter(|number| is_like_a_document(number)).collect()
 }
 
+/// As [`among_words`], also where a lost line break joins a number to the next label: "7799004411OGRN".
+pub(crate) fn among_labels(text: &str) -> Vec<String> {
+    let separated = |word: &str| {
+        let stem = word.trim_end_matches(|last: char| !last.is_alphanumeric());
+        let number = stem.trim_end_matches(char::is_alphabetic);
+        let (digits, label) = (number.chars().rev().take_while(char::is_ascii_digit).count(), &word[number.len()..]);
+        let is_joined = digits >= WHOLE_CHARACTERS_MIN && length(label) >= SERIES_LETTERS_MAX;
+        if is_joined { format!("{number}; {label}") } else { word.to_owned() }
+    };
+    let text: String = text.replace(['–', '—'], "-").split_inclusive([' ', ':', '-']).map(separated).collect();
+    let found = among_words(&text).into_iter().filter(|number| !is_prose(number));
+    found.map(|number| number.trim_matches([' ', '-']).to_owned()).collect()
+}
+
+/// True for "as of mid 2013", or for a report's "S/2019/171".
+fn is_prose(text: &str) -> bool {
+    let groups = || text.split(|next: char| !next.is_alphanumeric());
+    groups().any(|group| digits(group) == 0 && group.contains(char::is_lowercase))
+        || groups().any(|group| group.len() == 4 && is_date(group)) && groups().all(|group| digits(group) <= 4)
+}
+
+/// The numbers in a remark that may identify its subject. Links, telephone numbers, amounts and tax offices do not.
+pub(crate) fn in_remark(remark: &str) -> Vec<String> {
+    let mut is_excluded = false;
+    let words = remark.split_whitespace().map(|word| {
+        let key = compact(word);
+        if key.contains(char::is_alphabetic) && !matches!(&*key, "NUMBER" | "NUMBERS" | "NO" | "AND") {
+            is_excluded = is_phone_or_currency(&key) || key == "KPP";
+        }
+        is_excluded |= word.starts_with(['+', '$', '£', '€']);
+        if is_excluded || word.contains("://") || word.contains("www.") || word.contains('@') { ";" } else { word }
+    });
+    among_labels(&words.collect::<Vec<_>>().join(" "))
+}
+
+fn is_phone_or_currency(key: &str) -> bool {
+    matches!(key, "PHONE" | "TELEPHONE" | "TEL" | "FAX" | "FACSIMILE" | "USD" | "EUR" | "GBP")
+}
+
 /// The numbers that a remark gives as those of passports.
 pub(crate) fn passports(remark: &str) -> Vec<String> {
     let words: Vec<_> = remark.split_whitespace().collect();
@@ -54,7 +93,7 @@ pub(crate) fn passports(remark: &str) -> Vec<String> {
         // A list of numbers may be of any length. A full stop after more than an abbreviation ends it.
         let (mut plain, mut has_ended) = (0, false);
         let is_within = |word: &&str| {
-            has_ended |= matches!(&*compact(word), "PHONE" | "TELEPHONE" | "TEL" | "USD" | "EUR" | "GBP");
+            has_ended |= is_phone_or_currency(&compact(word));
             plain += usize::from(digits(word) == 0);
             !std::mem::replace(&mut has_ended, word.ends_with('.') && word.len() > 5) && plain <= REMARK_WORDS_MAX
         };

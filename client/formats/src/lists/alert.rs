@@ -11,7 +11,7 @@ use alert_base::{
 };
 use alert_proto::v1::{self as pb, object::Detail};
 
-use super::{Document, Entry, Listing, Name, NameKind, Subject};
+use super::{Document, Entry, Listing, Name, NameKind, Subject, UnknownKind};
 use crate::{
     field,
     limits::{ALERT_DATES_MAX, ALERT_NAMES_MAX, ALERT_NUMBERS_MAX},
@@ -75,7 +75,9 @@ impl Destination {
         let is_person = entry.subject == Subject::Person;
         match entry.listing {
             Listing::TravelBan if is_person => ("refusal-of-entry", "travel-ban", "refuse-entry"),
-            Listing::TravelBan | Listing::PortBan => (sanctions, "sanctions-listing", "refer-to-border-force"),
+            Listing::TravelBan | Listing::PortBan | Listing::UnknownMeasure => {
+                (sanctions, "sanctions-listing", "refer-to-border-force")
+            }
             Listing::Sanctions => (sanctions, "sanctions-listing", "report-presence"),
             Listing::UnSanctions => ("un-sanctions", "sanctions-listing", "refer-to-border-force"),
             Listing::UnNotice => ("un-sanctions", "interpol-un-special-notice", "refer-to-border-force"),
@@ -93,6 +95,8 @@ impl Destination {
         let is_notice = matches!(entry.listing, Listing::RedNotice | Listing::YellowNotice | Listing::UnNotice);
         let (party, authority) = if is_notice { ("XPO", "ipsg") } else { ("GB", &*self.authority) };
         let mut parts = Parts { entry, flags: entry.flaws.iter().map(|flaw| flaw.flag).collect() };
+        let has_unknown = entry.unknown.iter().any(|unknown| unknown.kind != UnknownKind::Harmless);
+        parts.flags.extend(has_unknown.then_some("unreadable-field"));
         let is_past =
             |date: &pb::PartialDate| alert_base::doubts::is_birth_date(date, self.today) && date.year >= Some(1970);
         let mut core = pb::Core {

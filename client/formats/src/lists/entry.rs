@@ -4,7 +4,7 @@
 use alert_base::{doubts::is_birth_date, limits::SHORT_TEXT_BYTES_MAX, time::CivilDate};
 use alert_proto::v1 as pb;
 
-use super::Item;
+use super::{Item, Unknown, UnknownKind, element::Element, names};
 use crate::{error::quoted, field, limits::ENTRY_ITEMS_MAX, numbers};
 
 /// What an entry is about.
@@ -26,6 +26,8 @@ pub enum Listing {
     TravelBan,
     /// A ship that may not enter a United Kingdom port.
     PortBan,
+    /// United Kingdom sanctions with a measure that the reader does not know. It may bar entry.
+    UnknownMeasure,
     /// Other sanctions, such as an asset freeze.
     Sanctions,
     /// United Nations sanctions. The list does not say whether travel is banned.
@@ -144,6 +146,8 @@ pub struct Entry {
     pub notes: Vec<String>,
     /// Values that were left out or changed.
     pub flaws: Vec<Flaw>,
+    /// Fields and measures that the reader does not know, each once.
+    pub unknown: Vec<Unknown>,
 }
 
 /// Adds `value` unless the list has it. Returns false if the list is full.
@@ -169,6 +173,15 @@ impl Entry {
         if !add(list(self), value) {
             self.flaw("shortened", format!("a list has more than {ENTRY_ITEMS_MAX} values"));
         }
+    }
+
+    /// Records the fields of `element` that were neither read nor skipped. A reader calls it last.
+    pub(super) fn account_for(&mut self, element: &Element) {
+        element.unknown().into_iter().for_each(|unknown| self.push(|entry| &mut entry.unknown, unknown));
+    }
+
+    pub(super) fn unknown_measure(&mut self, measure: &str) {
+        self.push(|entry| &mut entry.unknown, Unknown::new(UnknownKind::Measure, measure));
     }
 
     /// The text as one line that the store accepts; empty for a placeholder.
@@ -251,7 +264,7 @@ impl Entry {
     /// Finds the numbers in `text`, which may have words around them.
     fn numbers_in(&mut self, text: &str) -> Vec<String> {
         let text = field::line(text);
-        let found = numbers::find(&text);
+        let found = [numbers::find(&text), numbers::among_labels(&text)].concat();
         if found.is_empty() && !field::is_placeholder(&text) {
             self.flaw("unreadable-field", format!("{} has no usable number", quoted(&text)));
         }
@@ -268,23 +281,46 @@ impl Entry {
     pub(super) fn number(&mut self, text: &str) {
         let numbers = match self.subject {
             Subject::Ship => self.numbers_in(text.trim().trim_start_matches("IMO")),
-            _ => vec![self.short(text)],
+            Subject::Aircraft | Subject::Vehicle => vec![self.short(text)],
+            // The whole text stays, because a registration number may be short or have no digit.
+            Subject::Person | Subject::Organisation => [vec![self.short(text)], numbers::among_labels(text)].concat(),
         };
         for number in numbers.into_iter().filter(|number| !number.is_empty()) {
             self.push(|entry| &mut entry.numbers, number);
         }
     }
 
-    /// Adds the passports that a remark on a person names. Call it after [`Entry::document`], which knows the issuer.
-    pub(super) fn remark(&mut self, text: &str) {
-        if self.subject != Subject::Person {
-            return;
+    /// Adds a number that is neither a document's nor an object's registration, such as a tax number or a call sign.
+    pub(super) fn other_number(&mut self, text: &str) {
+        if matches!(self.subject, Subject::Person | Subject::Organisation) {
+            return self.number(text);
         }
-        for number in numbers::passports(&field::line(text)) {
+        let number = self.short(text);
+        if !number.is_empty() {
+            self.push(|entry| &mut entry.documents, Document { kind: None, number, country: None });
+        }
+    }
+
+    fn has_number(&self, number: &str) -> bool {
+        let key = numbers::compact(number);
+        let mut known = self.documents.iter().map(|document| &document.number).chain(&self.numbers);
+        known.any(|known| numbers::compact(known) == key)
+    }
+
+    /// Adds the numbers and aliases in free text. Call it after [`Entry::document`], which knows the issuer.
+    pub(super) fn remark(&mut self, text: &str) {
+        let text = field::line(text);
+        for number in if self.subject == Subject::Person { numbers::passports(&text) } else { Vec::new() } {
             if self.documents.iter().all(|known| known.number != number) {
                 self.push(|entry| &mut entry.documents, Document { kind: Some("passport"), number, country: None });
             }
         }
+        for number in numbers::in_remark(&text).into_iter().take(ENTRY_ITEMS_MAX) {
+            if !self.has_number(&number) {
+                self.other_number(&number);
+            }
+        }
+        names::in_remark(&text).iter().for_each(|name| self.name(NameKind::WeakAlias, "", name));
     }
 
     pub(super) fn note(&mut self, label: &str, text: &str) {
@@ -296,11 +332,16 @@ impl Entry {
 
     /// The entry, unless it cannot be identified or no search could find it.
     pub(super) fn finish(self, place: impl std::fmt::Display) -> Item {
+        // The publisher may have renamed the field that is missing.
+        let cause = |lack: &str| {
+            let unknown = self.unknown.iter().map(|unknown| format!("; {unknown}"));
+            format!("{place}: the entry has {lack}{}", String::from_iter(unknown))
+        };
         if self.reference.is_empty() {
-            return Item::Unreadable { reference: None, cause: format!("{place}: the entry has no reference") };
+            return Item::Unreadable { reference: None, cause: cause("no reference") };
         }
         if self.names.is_empty() && self.documents.is_empty() && self.numbers.is_empty() {
-            let cause = format!("{place}: the entry has neither a name nor a number");
+            let cause = cause("neither a name nor a number");
             return Item::Unreadable { reference: Some(self.reference), cause };
         }
         Item::Entry(Box::new(self))

@@ -12,9 +12,11 @@ use prost_types::Timestamp;
 use serde_json::Value;
 
 use super::{
-    Document, Entry, Format, Item, Listing, Name, NameKind, Subject, Visit,
+    Entry, Format, Item, Listing, Name, NameKind, Subject, Visit,
+    element::{Element, is_among},
     ftm_attached::{Attached, Attachments},
-    values::{items, parse, text, texts, too_large, unreadable},
+    ftm_schema::{ENVELOPE, SHARED_CODES, SUBJECT, TOPICS, is_unsearchable},
+    values::{parse, text, too_large, unreadable},
 };
 use crate::{
     Error,
@@ -68,7 +70,14 @@ pub(super) fn read(file: Stream, today: CivilDate, visit: Visit) -> Result<(Form
         let (id, schema) = (field::line(&text(&entity["id"])), text(&entity["schema"]));
         match subject(&schema).filter(|_| entity["target"] != false) {
             _ if line["op"] == "DEL" => visit(Item::Deleted(id))?,
-            Some(subject) => visit(entry(entity, subject, attached.take(&id)?, today).finish(&record.place))?,
+            Some(subject) => {
+                let line = Element::from_json("", &line);
+                let entity = if is_delta { line.all("entity")[0] } else { &line };
+                let mut entry = entry(entity, subject, attached.take(&id, today)?, today);
+                line.skip("op");
+                entry.account_for(&line);
+                visit(entry.finish(&record.place))?;
+            }
             None if is_delta && subject(&schema).is_some() => visit(Item::Deleted(id))?,
             None if schema.is_empty() || entity["target"] == true && !is_unsearchable(&schema) => {
                 let cause = format!("{}: the entity's schema is missing or unknown", record.place);
@@ -79,7 +88,8 @@ pub(super) fn read(file: Stream, today: CivilDate, visit: Visit) -> Result<(Form
     }
     if format == Format::FollowTheMoneyDelta {
         while let Some(holder) = attached.any_subject() {
-            let documents = attached.take(&holder)?.found.documents;
+            let Entry { documents, unknown, .. } = attached.take(&holder, today)?.found;
+            unknown.into_iter().map(Item::Unknown).try_for_each(&mut *visit)?;
             if !documents.is_empty() {
                 visit(Item::Documents(holder, documents))?;
             }
@@ -99,11 +109,6 @@ fn subject(schema: &str) -> Option<Subject> {
     })
 }
 
-/// Targets that are no person, organisation or means of transport.
-fn is_unsearchable(schema: &str) -> bool {
-    matches!(schema, "CryptoWallet" | "Security" | "Address" | "BankAccount" | "Position" | "RealEstate" | "Asset")
-}
-
 /// True for an identifier that has no field of its own in an alert.
 fn is_other_number(property: &str, subject: Subject) -> bool {
     match property {
@@ -111,16 +116,15 @@ fn is_other_number(property: &str, subject: Subject) -> bool {
         "imoNumber" => subject != Subject::Ship,
         "registrationNumber" => subject == Subject::Ship,
         "serialNumber" => subject != Subject::Aircraft,
-        // Many entities share the code of a trade, an office, a district or a type of aircraft.
-        "okvedCode" | "okopfCode" | "kppCode" | "fnsCode" | "fssCode" | "postalCode" | "icaoCode" => false,
-        "callSign" | "mmsi" | "swiftBic" | "vin" | "uniqueEntityId" => true,
+        _ if is_among(property, SHARED_CODES) => false,
+        "callSign" | "mmsi" | "swiftBic" | "vin" | "uniqueEntityId" | "ibcRuc" => true,
         _ => property.ends_with("Number") || property.ends_with("Code"),
     }
 }
 
 /// Adds a name for each part that no whole name has.
-fn add_name_parts(entity: &Value, entry: &mut Entry) {
-    let all = |name: &str| texts(&entity["properties"][name]).take(ALERT_NAMES_MAX + 1).collect::<Vec<_>>();
+fn add_name_parts(properties: &Element, entry: &mut Entry) {
+    let all = |name: &str| properties.texts(name).map(str::to_owned).take(ALERT_NAMES_MAX + 1).collect::<Vec<_>>();
     let known: HashSet<_> = entry.names.iter().flat_map(|name| words(&name.text())).collect();
     let is_new = |part: &str| words(part).iter().any(|word| !known.contains(word));
     let primary = entry.names.first().map(Name::text).unwrap_or_default();
@@ -139,10 +143,24 @@ fn add_name_parts(entity: &Value, entry: &mut Entry) {
     }
 }
 
-fn entry(entity: &Value, subject: Subject, mut attached: Attached, today: CivilDate) -> Entry {
-    let properties = || entity["properties"].as_object().into_iter().flatten();
-    properties().flat_map(|(_, values)| items(values)).filter(|it| it.is_object()).for_each(|it| attached.add(it));
-    let all = |name: &str| texts(&entity["properties"][name]);
+/// The caption usually repeats a name. An entity without a name has a number or its schema there.
+fn add_caption(entity: &Element, entry: &mut Entry) {
+    let caption = entity.first("caption");
+    let known: HashSet<_> = entry.names.iter().flat_map(|name| words(&name.text())).collect();
+    let is_name = !caption.contains(char::is_numeric) && !is_among(caption, entity.first("schema"));
+    if is_name && words(caption).iter().any(|word| !known.contains(word)) {
+        entry.name(NameKind::Variation, "", caption);
+    }
+}
+
+fn entry(entity: &Element, subject: Subject, mut attached: Attached, today: CivilDate) -> Entry {
+    let none = Element::default();
+    let properties = entity.all("properties").first().copied().unwrap_or(&none);
+    for nested in properties.children.iter().filter(|child| !child.all("schema").is_empty()) {
+        attached.add(nested, today);
+        nested.read_all();
+    }
+    let all = |name: &str| properties.texts(name);
     let has_topic = |topic: &str| all("topics").any(|given| given == topic);
     // Another state's travel ban has no effect here, so this format never means "refuse entry".
     let listing = match () {
@@ -150,13 +168,13 @@ fn entry(entity: &Value, subject: Subject, mut attached: Attached, today: CivilD
         () if has_topic("sanction") || attached.is_sanctioned && all("topics").next().is_none() => Listing::Sanctions,
         () => Listing::Other,
     };
-    let mut entry = Entry::new(&text(&entity["id"]), subject, listing);
-    entry.former_references = texts(&entity["referents"]).collect();
-    all("name").for_each(|name| entry.name(NameKind::Primary, "", &name));
+    let mut entry = Entry::new(entity.first("id"), subject, listing);
+    entry.former_references = entity.texts("referents").map(str::to_owned).collect();
+    all("name").for_each(|name| entry.name(NameKind::Primary, "", name));
     if entry.names.is_empty() {
         let given: Vec<_> =
             ["firstName", "middleName", "fatherName"].iter().filter_map(|name| all(name).next()).collect();
-        entry.name(NameKind::Primary, &given.join(" "), &all("lastName").next().unwrap_or_default());
+        entry.name(NameKind::Primary, &given.join(" "), all("lastName").next().unwrap_or_default());
     }
     for (property, kind) in [
         ("alias", NameKind::Alias),
@@ -165,39 +183,31 @@ fn entry(entity: &Value, subject: Subject, mut attached: Attached, today: CivilD
         ("weakAlias", NameKind::WeakAlias),
         ("abbreviation", NameKind::WeakAlias),
     ] {
-        all(property).for_each(|name| entry.name(kind, "", &name));
+        all(property).for_each(|name| entry.name(kind, "", name));
     }
-    add_name_parts(entity, &mut entry);
-    attached.found.names.into_iter().for_each(|name| entry.push(|entry| &mut entry.names, name));
-    all("birthDate").for_each(|date| entry.born(&date, today));
-    entry.gender = all("gender").find_map(|gender| field::gender(&gender));
+    add_name_parts(properties, &mut entry);
+    add_caption(entity, &mut entry);
+    all("birthDate").for_each(|date| entry.born(date, today));
+    entry.gender = all("gender").find_map(field::gender);
     // In this format "na" is Namibia.
     ["nationality", "citizenship", "flag"]
         .into_iter()
         .flat_map(all)
         .for_each(|it| entry.nationality(&it.to_uppercase()));
-    all("birthPlace").for_each(|place| entry.birth_place(&[&place]));
-    attached.found.documents.into_iter().for_each(|document| entry.push(|entry| &mut entry.documents, document));
-    all("passportNumber").for_each(|number| entry.document(Some("passport"), &number, ""));
-    all("idNumber").for_each(|number| entry.document(Some("identity-card"), &number, ""));
-    all(if subject == Subject::Ship { "imoNumber" } else { "registrationNumber" }).for_each(|it| entry.number(&it));
-    if subject == Subject::Aircraft {
-        all("serialNumber").for_each(|number| entry.number(&number));
-    }
-    for (_, values) in properties().filter(|(property, _)| is_other_number(property, subject)) {
-        for text in texts(values) {
-            let number = entry.short(&text);
-            if matches!(subject, Subject::Person | Subject::Organisation) {
-                entry.number(&number);
-            } else if !number.is_empty() {
-                entry.push(|entry| &mut entry.documents, Document { kind: None, number, country: None });
-            }
-        }
-    }
-    all("notes").for_each(|text| entry.remark(&text));
-
+    all("birthPlace").for_each(|place| entry.birth_place(&[place]));
     entry.note("Topics", &all("topics").collect::<Vec<_>>().join(", "));
-    attached.found.notes.into_iter().for_each(|note| entry.push(|entry| &mut entry.notes, note));
-    attached.found.flaws.into_iter().for_each(|flaw| entry.flaw(flaw.flag, flaw.message));
+    all("topics").filter(|topic| !is_among(topic, TOPICS)).for_each(|topic| entry.unknown_measure(topic));
+    attached.add_to(&mut entry);
+    all("passportNumber").for_each(|number| entry.document(Some("passport"), number, ""));
+    all("idNumber").for_each(|number| entry.document(Some("identity-card"), number, ""));
+    all(if subject == Subject::Ship { "imoNumber" } else { "registrationNumber" }).for_each(|it| entry.number(it));
+    if subject == Subject::Aircraft {
+        all("serialNumber").for_each(|number| entry.number(number));
+    }
+    let others = properties.children.iter().filter(|property| is_other_number(&property.name, subject));
+    others.for_each(|number| entry.other_number(number.read()));
+    all("notes summary description").for_each(|text| entry.remark(text));
+    entity.skip(ENVELOPE);
+    SUBJECT.iter().for_each(|names| properties.skip(names));
     entry
 }

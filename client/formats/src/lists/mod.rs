@@ -1,15 +1,21 @@
 //! Published watch lists: the UK Sanctions List, the UN Consolidated List, INTERPOL's public notices and
 //! FollowTheMoney. Each reader yields [`Entry`] values, and [`Destination`] turns them into alerts.
 //!
-//! A truncated file is an error or an [`Item::Unreadable`], never a shorter list.
+//! A truncated file is an error or an [`Item::Unreadable`], never a shorter list. A filled field or a measure
+//! that a reader does not know is an [`Unknown`].
 
 mod alert;
+mod element;
 mod entry;
 mod ftm;
 mod ftm_attached;
+mod ftm_schema;
 mod interpol;
+mod names;
 mod uk;
+mod uk_measures;
 mod un;
+mod unknown;
 mod unsupported;
 mod values;
 mod xml;
@@ -22,6 +28,7 @@ use prost_types::Timestamp;
 pub use self::{
     alert::Destination,
     entry::{Charge, Document, Entry, Flaw, Listing, Name, NameKind, Subject},
+    unknown::{Unknown, UnknownKind},
 };
 use crate::{
     Error, Input,
@@ -78,6 +85,8 @@ pub enum Item {
     Deleted(String),
     /// In a delta: documents of the entry with this reference, which the delta does not repeat.
     Documents(String, Vec<Document>),
+    /// An unknown field outside the entries. It may hold entries of a new kind.
+    Unknown(Unknown),
 }
 
 /// Facts about a whole list.
@@ -92,6 +101,11 @@ pub struct Summary {
 }
 
 type Visit<'a> = &'a mut dyn FnMut(Item) -> Result<(), Error>;
+
+/// Reports the unknown fields of an element that is no entry.
+fn visit_unknown(element: &element::Element, visit: Visit) -> Result<(), Error> {
+    element.unknown().into_iter().map(Item::Unknown).try_for_each(visit)
+}
 
 /// Reads one list from one or more files of the same format.
 pub struct Reader {

@@ -1,14 +1,12 @@
 //! The UK Sanctions List. XML has one element per entry. CSV has one row per combination of an entry's values.
+//! The columns have the names of the elements, so one function reads both.
 
 use std::collections::HashMap;
 
 use alert_base::time::CivilDate;
 use prost_types::Timestamp;
 
-use super::{
-    Entry, Item, Listing, NameKind, Subject, Visit,
-    xml::{Document, Element},
-};
+use super::{Entry, Item, Listing, NameKind, Subject, Visit, element::Element, uk_measures, xml::Document};
 use crate::{
     Error,
     error::quoted,
@@ -36,8 +34,30 @@ const REQUIRED_COLUMNS: [&str; 14] = [
     "IMO number",
 ];
 
-fn start(reference: &str, kind: &str) -> Entry {
-    let mut entry = Entry::new(reference, Subject::Person, Listing::Sanctions);
+/// The elements of a designation whose children are columns in CSV.
+const GROUPS: [&str; 7] = [
+    "Names NonLatinNames Addresses/Name NonLatinName Address",
+    "Titles PhoneNumbers EmailAddresses Websites CryptoWalletAddresses",
+    "IndividualDetails/Individual/DOBs Genders Nationalities Positions",
+    "IndividualDetails/Individual/PassportDetails NationalIdentifierDetails/Passport NationalIdentifier",
+    "IndividualDetails/Individual/BirthDetails/Location",
+    "EntityDetails/Entity/BusinessRegistrationNumbers TypeOfEntities ParentCompanies Subsidiaries",
+    "ShipDetails/Ship/IMONumbers HullIdentificationNumbers CurrentBelievedFlagOfShips PreviousFlags \
+     CurrentOwnerOperators PreviousOwnerOperators TypeOfShipDetails TonnageOfShipDetails LengthOfShipDetails \
+     YearsBuilt",
+];
+/// Descriptions, contact details and the list's own keys.
+const DESCRIPTIVE: &str = "LastUpdated OFSIGroupID DesignationSource Title Position NonLatinScriptType \
+    NonLatinScriptLanguage AddressLine1 AddressLine2 AddressLine3 AddressLine4 AddressLine5 AddressLine6 \
+    AddressPostalCode AddressCountry PhoneNumber Website EmailAddress CryptoWalletAddress TypeOfEntity PreviousFlag(s) \
+    PreviousFlag TypeOfShip TonnageOfShip LengthOfShip YearBuilt Gender";
+/// These name other parties, which the entry does not list.
+const OTHER_PARTIES: &str = "ParentCompany Subsidiary Subsidiaries CurrentOwnerOperator CurrentOwnerOperator(s) \
+    PreviousOwnerOperator PreviousOwnerOperator(s)";
+
+fn start(record: &Element) -> Entry {
+    let kind = record.first("IndividualEntityShip DesignationType");
+    let mut entry = Entry::new(record.first("UniqueID"), Subject::Person, Listing::Sanctions);
     match field::line(kind).to_lowercase().as_str() {
         "individual" => {}
         "entity" => entry.subject = Subject::Organisation,
@@ -47,26 +67,52 @@ fn start(reference: &str, kind: &str) -> Entry {
     entry
 }
 
-fn name(entry: &mut Entry, given: [&str; 5], last: &str, kind: &str, strength: &str) {
-    let kind = kind.to_lowercase();
+/// Adds a designation or a row to its entry.
+fn add_record(entry: &mut Entry, record: &Element, today: CivilDate) {
+    for group in GROUPS.iter().flat_map(|path| record.all(path)).chain([record]) {
+        add_name(entry, group);
+        add_details(entry, group, today);
+    }
+    uk_measures::read(entry, record);
+    entry.regime = entry.short(record.first("RegimeName"));
+    entry.listed = field::date(record.first("DateDesignated"));
+    record.texts("OtherInformation").for_each(|text| entry.remark(text));
+    for (label, path) in [
+        ("UN reference", "UNReferenceNumber"),
+        ("Other information", "OtherInformation"),
+        ("Statement of reasons", "UKStatementOfReasons"),
+    ] {
+        record.texts(path).for_each(|text| entry.note(label, text));
+    }
+    entry.account_for(record);
+}
+
+fn add_name(entry: &mut Entry, group: &Element) {
+    let [kind, strength] = ["NameType", "AliasStrength"].map(|name| group.first(name).to_lowercase());
     let kind = match () {
         () if kind.contains("variation") => NameKind::Variation,
         () if kind.contains("primary") => NameKind::Primary,
-        () if strength.to_lowercase().contains("low") => NameKind::WeakAlias,
+        () if strength.contains("low") => NameKind::WeakAlias,
         () => NameKind::Alias,
     };
-    entry.name(kind, &given.join(" "), last);
+    let given = ["Name1", "Name2", "Name3", "Name4", "Name5"].map(|part| group.first(part));
+    entry.name(kind, &given.join(" "), group.first("Name6"));
+    group.texts("NameNonLatinScript").for_each(|text| entry.name(NameKind::OriginalScript, "", text));
 }
 
-fn measures(entry: &mut Entry, imposed: &str) {
-    for measure in imposed.split('|').map(field::line).filter(|measure| !measure.is_empty()) {
-        match measure.to_lowercase().as_str() {
-            "travel ban" => entry.listing = Listing::TravelBan,
-            "prohibition of port entry" if entry.subject == Subject::Ship => entry.listing = Listing::PortBan,
-            _ => {}
-        }
-        entry.push(|entry| &mut entry.measures, measure);
-    }
+fn add_details(entry: &mut Entry, group: &Element, today: CivilDate) {
+    group.texts("DOB").for_each(|text| entry.born(text, today));
+    entry.gender = entry.gender.or(field::gender(group.first("Gender")));
+    group.texts("Nationality Nationality(ies) CurrentBelievedFlagOfShip").for_each(|text| entry.nationality(text));
+    entry.birth_place(&[group.first("TownOfBirth"), group.first("CountryOfBirth")]);
+    group.texts("PassportNumber").for_each(|text| entry.document(Some("passport"), text, ""));
+    group.texts("NationalIdentifierNumber").for_each(|text| entry.document(Some("identity-card"), text, ""));
+    group.texts("IMONumber BusinessRegistrationNumber BusinessRegistrationNumber(s)").for_each(|it| entry.number(it));
+    group.texts("HullIdentificationNumber HullIdentificationNumber(HIN)").for_each(|text| entry.other_number(text));
+    group.texts("PassportAdditionalInformation").for_each(|text| entry.remark(&format!("passport; {text}")));
+    group.texts("NationalIdentifierAdditionalInformation").for_each(|text| entry.remark(text));
+    group.skip(DESCRIPTIVE);
+    group.skip(OTHER_PARTIES);
 }
 
 /// Orders the names, so that XML and CSV give the same entry.
@@ -79,63 +125,17 @@ fn finish(mut entry: Entry, place: impl std::fmt::Display) -> Item {
 /// Returns the list's date.
 pub(super) fn read_xml(xml: &mut Document, today: CivilDate, visit: Visit) -> Result<Option<Timestamp>, Error> {
     let (mut date, mut count) = (None, 0);
-    while let Some(element) = xml.next(&["DateGenerated", "Designation"])? {
+    while let Some(element) = xml.next(&["DateGenerated", "Designation"], visit)? {
         if element.name == "DateGenerated" {
             date = element.text.split_whitespace().next().and_then(field::time);
         } else {
             count += 1;
-            visit(finish(designation(&element, today), format_args!("designation {count}")))?;
+            let mut entry = start(&element);
+            add_record(&mut entry, &element, today);
+            visit(finish(entry, format_args!("designation {count}")))?;
         }
     }
     Ok(date)
-}
-
-fn designation(element: &Element, today: CivilDate) -> Entry {
-    let mut entry = start(element.first("UniqueID"), element.first("IndividualEntityShip"));
-    for one in element.all("Names/Name") {
-        let given = ["Name1", "Name2", "Name3", "Name4", "Name5"].map(|part| one.first(part));
-        name(&mut entry, given, one.first("Name6"), one.first("NameType"), one.first("AliasStrength"));
-    }
-    for text in element.texts("NonLatinNames/NonLatinName/NameNonLatinScript") {
-        entry.name(NameKind::OriginalScript, "", text);
-    }
-    measures(&mut entry, element.first("SanctionsImposed"));
-    let is_imposed = |name| element.first(&format!("SanctionsImposedIndicators/{name}")).eq_ignore_ascii_case("true");
-    if is_imposed("TravelBan") {
-        entry.listing = Listing::TravelBan;
-    } else if is_imposed("ProhibitionOfPortEntry") && entry.subject == Subject::Ship {
-        entry.listing = Listing::PortBan;
-    }
-    for person in element.all("IndividualDetails/Individual") {
-        person.texts("DOBs/DOB").for_each(|text| entry.born(text, today));
-        entry.gender = entry.gender.or(field::gender(person.first("Genders/Gender")));
-        person.texts("Nationalities/Nationality").for_each(|text| entry.nationality(text));
-        for number in person.texts("PassportDetails/Passport/PassportNumber") {
-            entry.document(Some("passport"), number, "");
-        }
-        for number in person.texts("NationalIdentifierDetails/NationalIdentifier/NationalIdentifierNumber") {
-            entry.document(Some("identity-card"), number, "");
-        }
-        person
-            .texts("PassportDetails/Passport/PassportAdditionalInformation")
-            .for_each(|text| entry.remark(&format!("passport {text}")));
-        for place in person.all("BirthDetails/Location") {
-            entry.birth_place(&[place.first("TownOfBirth"), place.first("CountryOfBirth")]);
-        }
-    }
-    for ship in element.all("ShipDetails/Ship") {
-        ship.texts("IMONumbers/IMONumber").for_each(|text| entry.number(text));
-        ship.texts("CurrentBelievedFlagOfShips/CurrentBelievedFlagOfShip").for_each(|text| entry.nationality(text));
-    }
-    let numbers = "EntityDetails/Entity/BusinessRegistrationNumbers/BusinessRegistrationNumber";
-    element.texts(numbers).for_each(|text| entry.number(text));
-    entry.regime = entry.short(element.first("RegimeName"));
-    entry.listed = field::date(element.first("DateDesignated"));
-    entry.remark(element.first("OtherInformation"));
-    entry.note("UN reference", element.first("UNReferenceNumber"));
-    entry.note("Other information", element.first("OtherInformation"));
-    entry.note("Statement of reasons", element.first("UKStatementofReasons"));
-    entry
 }
 
 /// A header without case, spaces and punctuation.
@@ -156,38 +156,42 @@ pub(super) fn is_list(table: &mut Table) -> bool {
     table.first_rows(TITLE_ROWS_MAX, is_column).iter().any(is_header)
 }
 
-/// The positions of the columns, by [`key`].
-struct Header(HashMap<String, usize>);
-
-impl Header {
-    fn new(row: &Row) -> Result<Self, Error> {
-        let header = Self(row.cells.iter().map(|cell| (key(&cell.text), cell.column)).collect());
-        match REQUIRED_COLUMNS.iter().find(|name| !header.0.contains_key(&key(name))) {
-            Some(name) => Err(Error::Invalid(format!("{}: the column '{name}' is missing", row.place))),
-            None => Ok(header),
-        }
+fn check_header(header: &Row) -> Result<(), Error> {
+    let keys: Vec<_> = header.cells.iter().map(|cell| key(&cell.text)).collect();
+    match REQUIRED_COLUMNS.iter().find(|name| !keys.contains(&key(name))) {
+        Some(name) => Err(Error::Invalid(format!("{}: the column '{name}' is missing", header.place))),
+        None => Ok(()),
     }
+}
 
-    fn text<'a>(&self, row: &'a Row, key: &str) -> &'a str {
-        self.0.get(key).map_or("", |column| row.text(*column))
+/// Each cell is a field with the name of its column.
+fn record(header: &Row, row: &Row) -> Element {
+    let mut record = Element::default();
+    for cell in &row.cells {
+        record.children.push(match header.cells.binary_search_by_key(&cell.column, |title| title.column) {
+            Ok(at) => Element::new(&header.cells[at].text, &cell.text),
+            Err(_) => Element::new(&format!("column {}", cell.column + 1), &cell.text),
+        });
     }
+    record
 }
 
 /// Passes each row below the header to `visit`. Returns the report date above the header.
 fn rows(
     table: &mut Table,
-    mut visit: impl FnMut(&Header, &Row) -> Result<(), Error>,
+    mut visit: impl FnMut(&Element, &Row) -> Result<(), Error>,
 ) -> Result<Option<Timestamp>, Error> {
-    let (mut header, mut date, mut width) = (None, None, None);
+    let (mut header, mut date) = (None::<Row>, None);
     table.read(is_column, |row| {
         if is_header(&row) {
-            (header, width) = (Some(Header::new(&row)?), row.width);
+            check_header(&row)?;
+            header = Some(row);
         } else if let Some(header) = &header {
-            if row.width < width {
+            if row.width < header.width {
                 let message = format!("{}: the row has too few cells; the file is truncated or damaged", row.place);
                 return Err(Error::Invalid(message));
             }
-            visit(header, &row)?;
+            visit(&record(header, &row), &row)?;
         } else if let Some((_, text)) = row.text(0).split_once("Date:") {
             date = field::time(text);
         }
@@ -200,19 +204,18 @@ fn rows(
 /// rows have not ended.
 pub(super) fn read_table(table: &mut Table, today: CivilDate, visit: Visit) -> Result<Option<Timestamp>, Error> {
     let mut rows_left: HashMap<String, usize> = HashMap::new();
-    rows(table, |header, row| {
-        *rows_left.entry(header.text(row, "uniqueid").to_owned()).or_default() += 1;
+    rows(table, |record, _| {
+        *rows_left.entry(record.first("UniqueID").to_owned()).or_default() += 1;
         Ok(())
     })?;
     if rows_left.is_empty() {
         return Err(Error::Invalid("the table has no row below its header: the file is truncated".to_owned()));
     }
     let mut open: HashMap<String, Entry> = HashMap::new();
-    rows(table, |header, row| {
-        let text = |key: &str| header.text(row, key);
-        let id = text("uniqueid");
-        let mut entry = open.remove(id).unwrap_or_else(|| start(id, text("designationtype")));
-        add_row(&mut entry, &text, today);
+    rows(table, |record, row| {
+        let (id, new) = (record.first("UniqueID"), start(record));
+        let mut entry = open.remove(id).unwrap_or(new);
+        add_record(&mut entry, record, today);
         match rows_left.get_mut(id) {
             Some(left) if *left > 1 => {
                 *left -= 1;
@@ -222,27 +225,4 @@ pub(super) fn read_table(table: &mut Table, today: CivilDate, visit: Visit) -> R
             _ => visit(finish(entry, &row.place)),
         }
     })
-}
-
-fn add_row<'a>(entry: &mut Entry, text: &dyn Fn(&str) -> &'a str, today: CivilDate) {
-    let given = ["name1", "name2", "name3", "name4", "name5"].map(text);
-    name(entry, given, text("name6"), text("nametype"), text("aliasstrength"));
-    entry.name(NameKind::OriginalScript, "", text("namenonlatinscript"));
-    measures(entry, text("sanctionsimposed"));
-    entry.born(text("dob"), today);
-    entry.gender = entry.gender.or(field::gender(text("gender")));
-    entry.nationality(text("nationalityies"));
-    entry.nationality(text("currentbelievedflagofship"));
-    entry.document(Some("passport"), text("passportnumber"), "");
-    entry.document(Some("identity-card"), text("nationalidentifiernumber"), "");
-    entry.birth_place(&[text("townofbirth"), text("countryofbirth")]);
-    entry.number(text("imonumber"));
-    entry.number(text("businessregistrationnumbers"));
-    entry.regime = entry.short(text("regimename"));
-    entry.listed = field::date(text("datedesignated"));
-    entry.remark(&format!("passport {}", text("passportadditionalinformation")));
-    entry.remark(text("otherinformation"));
-    entry.note("UN reference", text("unreferencenumber"));
-    entry.note("Other information", text("otherinformation"));
-    entry.note("Statement of reasons", text("ukstatementofreasons"));
 }

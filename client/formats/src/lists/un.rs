@@ -4,16 +4,25 @@ use alert_base::time::CivilDate;
 use alert_proto::v1 as pb;
 use prost_types::Timestamp;
 
-use super::{
-    Entry, Listing, NameKind, Subject, Visit,
-    xml::{Document, Element},
-};
+use super::{Entry, Listing, NameKind, Subject, Visit, element::Element, xml::Document};
 use crate::{Error, field};
+
+/// Descriptions, addresses and the list's own keys and dates.
+const DESCRIPTIVE: [&str; 7] = [
+    "DATAID VERSIONNUM SORT_KEY SORT_KEY_LAST_MOD HAS_INTERPOL_LINK INTERPOL_LINK SUBMITTED_BY SUBMITTED_ON \
+     LAST_REVIEWED_ON",
+    "TITLE DESIGNATION LIST_TYPE LAST_DAY_UPDATED LAST_REVIEWED_ON/VALUE",
+    "INDIVIDUAL_ADDRESS ENTITY_ADDRESS INDIVIDUAL_PLACE_OF_BIRTH/STREET CITY STATE_PROVINCE ZIP_CODE COUNTRY NOTE",
+    "INDIVIDUAL_ALIAS/CITY_OF_BIRTH COUNTRY_OF_BIRTH",
+    "INDIVIDUAL_DATE_OF_BIRTH/TYPE_OF_DATE YEAR FROM_YEAR TO_YEAR",
+    "INDIVIDUAL_DOCUMENT/TYPE_OF_DOCUMENT TYPE_OF_DOCUMENT2 DATE_OF_ISSUE DATE_OF_EXPIRY",
+    "INDIVIDUAL_DOCUMENT/CITY_OF_ISSUE COUNTRY_OF_ISSUE",
+];
 
 /// Returns the list's date.
 pub(super) fn read(xml: &mut Document, today: CivilDate, visit: Visit) -> Result<Option<Timestamp>, Error> {
     let mut count = 0;
-    while let Some(element) = xml.next(&["INDIVIDUAL", "ENTITY"])? {
+    while let Some(element) = xml.next(&["INDIVIDUAL", "ENTITY"], visit)? {
         count += 1;
         visit(entry(&element, today).finish(format_args!("entry {count}")))?;
     }
@@ -34,27 +43,32 @@ fn entry(element: &Element, today: CivilDate) -> Entry {
             _ => NameKind::Alias,
         };
         let born = entry.date_of_birth(alias.first("DATE_OF_BIRTH"), today);
-        alias.first("ALIAS_NAME").split(';').for_each(|text| entry.dated_name(kind, "", text, born.clone()));
+        alias
+            .texts("ALIAS_NAME")
+            .flat_map(|text| text.split(';'))
+            .for_each(|text| entry.dated_name(kind, "", text, born.clone()));
     }
     for date in element.all("INDIVIDUAL_DATE_OF_BIRTH") {
         birth_date(&mut entry, date, today);
     }
     entry.gender = field::gender(element.first("GENDER"));
-    element.texts("NATIONALITY/VALUE").for_each(|text| entry.nationality(text));
+    element.texts("NATIONALITY/VALUE").chain(element.texts("NATIONALITY2")).for_each(|text| entry.nationality(text));
     for place in element.all("INDIVIDUAL_PLACE_OF_BIRTH") {
         entry.birth_place(&["CITY", "STATE_PROVINCE", "COUNTRY"].map(|part| place.first(part)));
     }
     for document in element.all("INDIVIDUAL_DOCUMENT") {
         let kind = field::document_kind(document.first("TYPE_OF_DOCUMENT"));
         let country = document.texts("ISSUING_COUNTRY").next().unwrap_or_else(|| document.first("COUNTRY_OF_ISSUE"));
-        entry.document(kind, document.first("NUMBER"), country);
+        document.texts("NUMBER").for_each(|number| entry.document(kind, number, country));
     }
-    for path in ["INDIVIDUAL_DOCUMENT/NOTE", "INDIVIDUAL_ALIAS/NOTE", "INDIVIDUAL_DATE_OF_BIRTH/NOTE", "COMMENTS1"] {
+    for path in ["INDIVIDUAL_DOCUMENT INDIVIDUAL_ALIAS ENTITY_ALIAS INDIVIDUAL_DATE_OF_BIRTH/NOTE", "COMMENTS1"] {
         element.texts(path).for_each(|text| entry.remark(text));
     }
     entry.regime = entry.short(&format!("United Nations Security Council {}", element.first("UN_LIST_TYPE")));
     entry.listed = field::date(element.first("LISTED_ON"));
     entry.note("Comments", element.first("COMMENTS1"));
+    DESCRIPTIVE.iter().for_each(|path| element.skip(path));
+    entry.account_for(element);
     entry
 }
 

@@ -50,7 +50,3 @@ pub(super) fn items(value: &Value) -> &[Value] {
         single => std::slice::from_ref(single),
     }
 }
-
-pub(super) fn texts(value: &Value) -> impl Iterator<Item = String> {
-    items(value).iter().map(text).filter(|text| !text.is_empty())
-}

@@ -8,6 +8,7 @@ use quick_xml::{
     events::{BytesStart, Event},
 };
 
+use super::{Item, Unknown, Visit, element::Element, visit_unknown};
 use crate::{
     Error,
     decode::{Stream, transcoded},
@@ -16,37 +17,16 @@ use crate::{
     signature,
 };
 
-/// An element with its text and its children. Names have no namespace prefix.
-#[derive(Debug, Default)]
-pub(super) struct Element {
-    pub name: String,
-    pub text: String,
-    children: Vec<Element>,
-}
-
-impl Element {
-    fn new(tag: &BytesStart<'_>) -> Self {
-        let name = tag.local_name();
-        let name: &str = name.as_ref();
-        Self { name: name.to_owned(), ..Self::default() }
+/// Names lose their namespace prefix. Attributes become children, except for XML's own.
+fn element(tag: &BytesStart<'_>) -> Element {
+    let mut element = Element::new(tag.local_name().as_ref(), "");
+    for attribute in tag.attributes().with_checks(false).flatten().take(XML_ENTRY_ELEMENTS_MAX) {
+        let name: &str = attribute.key.as_ref();
+        if !name.starts_with("xml") && !name.starts_with("xsi:") {
+            element.children.push(Element::new(name, &attribute.value));
+        }
     }
-
-    /// The descendants at a path such as "Names/Name".
-    pub fn all(&self, path: &str) -> Vec<&Element> {
-        path.split('/').fold(vec![self], |parents, name| {
-            parents.into_iter().flat_map(|parent| &parent.children).filter(|child| child.name == name).collect()
-        })
-    }
-
-    /// The trimmed texts at a path, without the empty ones.
-    pub fn texts(&self, path: &str) -> impl Iterator<Item = &str> {
-        self.all(path).into_iter().map(|element| element.text.trim()).filter(|text| !text.is_empty())
-    }
-
-    /// The first text at a path, or "".
-    pub fn first(&self, path: &str) -> &str {
-        self.texts(path).next().unwrap_or_default()
-    }
+    element
 }
 
 pub(super) struct Document {
@@ -55,8 +35,8 @@ pub(super) struct Document {
     pub generated: String,
     reader: quick_xml::Reader<Take<BufReader<Stream>>>,
     buffer: Vec<u8>,
-    /// Open elements, including the root.
-    depth: usize,
+    /// The names of the open elements, starting with the root.
+    open: Vec<String>,
 }
 
 enum Token {
@@ -75,10 +55,13 @@ impl Document {
         };
         let mut reader = quick_xml::Reader::from_reader(BufReader::new(text).take(RECORD_BYTES_MAX as u64));
         reader.config_mut().expand_empty_elements = true;
-        let mut document = Self { root: String::new(), generated: String::new(), reader, buffer: Vec::new(), depth: 0 };
+        let mut document =
+            Self { root: String::new(), generated: String::new(), reader, buffer: Vec::new(), open: Vec::new() };
         while document.root.is_empty() {
             match document.token()? {
-                Token::Start(root) => document.root = root.name,
+                Token::Start(root) => {
+                    (document.generated, document.root) = (root.first("dateGenerated").to_owned(), root.name)
+                }
                 Token::EndOfFile => return Err(document.damaged("it has no root element")),
                 Token::Text(_) | Token::End => {}
             }
@@ -101,16 +84,12 @@ impl Document {
         }
         let token = match event.map_err(|error| self.damaged(error))? {
             Event::Start(tag) => {
-                self.depth += 1;
-                if self.depth == 1
-                    && let Ok(Some(date)) = tag.try_get_attribute("dateGenerated")
-                {
-                    self.generated = date.value.into_owned();
-                }
-                Token::Start(Element::new(&tag))
+                let element = element(&tag);
+                self.open.push(element.name.clone());
+                Token::Start(element)
             }
             Event::End(_) => {
-                self.depth = self.depth.saturating_sub(1);
+                self.open.pop();
                 Token::End
             }
             Event::Text(text) => Token::Text(text.into_inner().into_owned()),
@@ -131,23 +110,30 @@ impl Document {
             _ => Token::Text(String::new()),
         };
         self.buffer = buffer;
-        if self.depth > XML_DEPTH_MAX {
+        if self.open.len() > XML_DEPTH_MAX {
             return Err(Error::TooLarge(format!("the XML is nested more than {XML_DEPTH_MAX} levels deep")));
         }
         Ok(token)
     }
 
     /// The next element with one of these names, at any depth. `None` after the end of an intact document.
-    pub fn next(&mut self, names: &[&str]) -> Result<Option<Element>, Error> {
+    /// Any value outside these elements goes to `visit` as an unknown field.
+    pub fn next(&mut self, names: &[&str], visit: Visit) -> Result<Option<Element>, Error> {
         loop {
             if self.reader.buffer_position() > LIST_BYTES_MAX {
                 return Err(super::values::too_large());
             }
             self.reader.get_mut().set_limit(RECORD_BYTES_MAX as u64);
             match self.token()? {
-                Token::Start(_) if self.depth == 1 => return Err(self.damaged("a second document follows the first")),
+                Token::Start(_) if self.open.len() == 1 => {
+                    return Err(self.damaged("a second document follows the first"));
+                }
                 Token::Start(element) if names.contains(&element.name.as_str()) => return self.read(element).map(Some),
-                Token::EndOfFile if self.depth == 0 => return Ok(None),
+                Token::Start(element) => visit_unknown(&element, visit)?,
+                Token::Text(text) if !text.trim().is_empty() && !self.open.is_empty() => {
+                    visit(Item::Unknown(Unknown::field(&self.open.join("/"), &text)))?;
+                }
+                Token::EndOfFile if self.open.is_empty() => return Ok(None),
                 Token::EndOfFile => return Err(self.damaged("the list does not end")),
                 _ => {}
             }
@@ -158,11 +144,13 @@ impl Document {
         let (mut parents, mut count) = (Vec::new(), 0);
         loop {
             match self.token()? {
-                Token::Start(_) if count == XML_ENTRY_ELEMENTS_MAX => {
-                    return Err(Error::TooLarge(format!("an XML entry has more than {count} elements")));
+                Token::Start(_) if count >= XML_ENTRY_ELEMENTS_MAX => {
+                    return Err(Error::TooLarge(format!(
+                        "an XML entry has more than {XML_ENTRY_ELEMENTS_MAX} elements"
+                    )));
                 }
                 Token::Start(child) => {
-                    count += 1;
+                    count += 1 + child.children.len();
                     parents.push(std::mem::replace(&mut element, child));
                 }
                 Token::Text(text) => element.text.push_str(&text),

@@ -32,7 +32,7 @@ pub fn compact(mut value: Value) -> Value {
     value
 }
 
-fn read(files: &[Vec<u8>]) -> Result<(Vec<Item>, Summary), Error> {
+pub fn read(files: &[Vec<u8>]) -> Result<(Vec<Item>, Summary), Error> {
     let (mut reader, mut items) = (Reader::new(TODAY), Vec::new());
     let mut visit = |item| {
         items.push(item);
@@ -47,7 +47,7 @@ fn read(files: &[Vec<u8>]) -> Result<(Vec<Item>, Summary), Error> {
     Ok((items, summary))
 }
 
-fn entries(file: Vec<u8>) -> Vec<Entry> {
+pub fn entries(file: Vec<u8>) -> Vec<Entry> {
     let entry = |item| match item {
         Item::Entry(entry) => *entry,
         other => panic!("{other:?}"),
@@ -60,7 +60,7 @@ fn refusal(file: impl Into<Vec<u8>>) -> String {
 }
 
 /// The alert under rules that know no code for lists.
-fn alert(entry: &Entry) -> pb::Alert {
+pub fn alert(entry: &Entry) -> pb::Alert {
     let (code_lists, minimum_fields) = Default::default();
     Destination { source: "LIST".into(), authority: "nca".into(), code_lists, minimum_fields, today: TODAY }
         .alert(entry)
@@ -98,7 +98,7 @@ fn as_json(entry: &Entry) -> Value {
     }))
 }
 
-const SAMPLES: [&str; 8] = [
+pub const SAMPLES: [&str; 8] = [
     "uk-sanctions/day1.xml",
     "uk-sanctions/day1.csv",
     "un-consolidated/list.xml",

@@ -7,6 +7,7 @@ mod files;
 mod headers;
 mod json;
 mod layouts;
+mod list_fields;
 mod lists;
 mod manifests;
 mod planted;
