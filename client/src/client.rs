@@ -365,6 +365,9 @@ impl AlertClient {
         let mut mark = session.mark();
         let demand =
             request.read_options().map_or(Demand::Nothing, |read| call::fill_read(read, &self.defaults, session));
+        if let Some(read) = request.read_options().filter(|_| shape.path == Some(pb::SearchRequest::PATH)) {
+            call::await_own_writes(read, session);
+        }
 
         let takes_old = request.read_options().is_some_and(|read| call::takes_old(read.as_ref()));
         let accepts_older = self.accepts_age.is_some()
@@ -398,6 +401,9 @@ impl AlertClient {
                 self.note_gaps(&answer.gaps, (shape.answer_context)(&answer));
                 if let Some(context) = (shape.answer_context)(&answer) {
                     session.note(context, &mut mark);
+                    if shape.kind == Kind::Write {
+                        session.note_write(context);
+                    }
                 }
                 if let Demand::Newest(number) = demand {
                     session.settle(number);

@@ -170,3 +170,7 @@ pub(crate) const QUORUM_SILENCE_MAX: Duration = Duration::from_secs(10);
 pub(crate) const FRESH_WAIT: Duration = Duration::from_secs(1);
 /// Then it asks a node with older data this often, while its other attempts get no response.
 pub(crate) const OLDER_POLL: Duration = Duration::from_millis(500);
+
+/// A search at the default level has every write that was acknowledged this long before it. The margin is for a clock
+/// that runs faster than the node's.
+pub(crate) const SEARCH_STALENESS_MAX: Duration = Duration::from_millis(1010);

@@ -2,8 +2,9 @@
 
 use alert_proto::v1 as pb;
 use parking_lot::Mutex;
+use tokio::time::Instant;
 
-use crate::codes;
+use crate::{codes, limits};
 
 #[derive(Default)]
 pub(crate) struct Session {
@@ -20,6 +21,8 @@ struct State {
     doubts: u64,
     /// Tokens that were taken.
     noted: u64,
+    /// The newest write that was acknowledged, and when the last one was.
+    written: Option<(Seen, Instant)>,
 }
 
 /// Whose answers were known when a call began, or when a stream had its last one.
@@ -58,6 +61,20 @@ impl Session {
             (Some(seen), None) => Demand::Token(seen.token.clone()),
             (None, None) => Demand::Nothing,
         }
+    }
+
+    pub fn note_write(&self, answer: &pb::AnswerContext) {
+        let (written, new) = (&mut self.state.lock().written, (answer.epoch, answer.revision));
+        let newest = written.take().map(|it| it.0).filter(|it| (it.epoch, it.revision) > new);
+        let seen = || Seen { epoch: answer.epoch, revision: answer.revision, token: answer.token.clone() };
+        *written = Some((newest.unwrap_or_else(seen), Instant::now()));
+    }
+
+    /// The token of this client's writes, while a search at the default level may lack one.
+    pub fn recent_write(&self) -> Option<Vec<u8>> {
+        let state = self.state.lock();
+        let (seen, at) = state.written.as_ref()?;
+        (at.elapsed() < limits::SEARCH_STALENESS_MAX && !seen.token.is_empty()).then(|| seen.token.clone())
     }
 
     /// Takes a token over from another process. What was seen here counts as well.

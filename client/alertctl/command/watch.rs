@@ -30,6 +30,11 @@ pub struct Watch {
 }
 
 pub async fn run(app: &App, arguments: Watch) -> Result<Exit, Failure> {
+    if arguments.cursor.as_ref().is_some_and(|it| it.trim().is_empty()) {
+        return Err(Failure::usage(
+            "--cursor is empty; omit it to start now, or use 'alertctl copy' for the stored alerts",
+        ));
+    }
     let mut cursor = BASE64
         .decode(arguments.cursor.as_deref().unwrap_or_default().as_bytes())
         .map_err(|_| Failure::usage("--cursor is not valid Base64; copy it from the output of an earlier watch"))?;

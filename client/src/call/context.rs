@@ -24,7 +24,8 @@ pub struct CallDefaults {
     pub justification: String,
     /// For partners: the agreement that calls are made under.
     pub agreement_id: String,
-    /// Read level for reads that set none. With `None`, searches are bounded and other reads are linearizable.
+    /// Read level for reads that set none. With `None`, searches are bounded and find this client's own writes. Other
+    /// reads are linearizable.
     pub read_level: Option<pb::ReadLevel>,
     /// Deadline of every call. With `None` it depends on the kind of call, for example `limits::READ_DEADLINE`.
     pub deadline: Option<Duration>,
@@ -77,6 +78,15 @@ pub(crate) fn fill_read(read: &mut Option<pb::ReadOptions>, defaults: &CallDefau
     demand
 }
 
+/// Makes a search at the default level wait for the client's own writes. Call it after [`fill_read`].
+pub(crate) fn await_own_writes(read: &mut Option<pb::ReadOptions>, session: &Session) {
+    if read.as_ref().is_none_or(|it| it.level() == pb::ReadLevel::Unspecified)
+        && let Some(token) = session.recent_write()
+    {
+        *read = Some(pb::ReadOptions { level: pb::ReadLevel::Session.into(), token, bound: None });
+    }
+}
+
 /// True when the caller takes whatever a node holds, however old.
 pub(crate) fn takes_old(read: Option<&pb::ReadOptions>) -> bool {
     read.is_some_and(|read| read.level() == pb::ReadLevel::Local)
@@ -100,6 +110,24 @@ mod tests {
         assert_eq!((context.officer_ref.as_str(), context.agreement_id.as_str()), ("own", "a1"));
         assert_eq!(context.purpose.unwrap(), pb::Code { list: "purpose".into(), value: "border-control".into() });
         assert_eq!(context.search_id.len(), 36);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_search_waits_for_the_newest_own_write_until_its_bound_covers_it() {
+        let session = Session::default();
+        let asked = |level: pb::ReadLevel| {
+            let mut read = Some(pb::ReadOptions { level: level.into(), ..Default::default() });
+            await_own_writes(&mut read, &session);
+            read.map(|it| (it.level(), it.token)).unwrap()
+        };
+        assert_eq!(asked(pb::ReadLevel::Unspecified), (pb::ReadLevel::Unspecified, vec![]));
+        for revision in [7, 6] {
+            session.note_write(&pb::AnswerContext { revision, token: vec![revision as u8], ..Default::default() });
+        }
+        assert_eq!(asked(pb::ReadLevel::Unspecified), (pb::ReadLevel::Session, vec![7]));
+        assert_eq!(asked(pb::ReadLevel::Local), (pb::ReadLevel::Local, vec![]));
+        tokio::time::advance(crate::limits::SEARCH_STALENESS_MAX).await;
+        assert_eq!(asked(pb::ReadLevel::Unspecified), (pb::ReadLevel::Unspecified, vec![]));
     }
 
     #[test]

@@ -17,7 +17,7 @@ use tonic::{Request, Response, Status, metadata::AsciiMetadataValue, transport::
 
 pub use self::context::CallDefaults;
 pub(crate) use self::{
-    context::{fill_context, fill_read, takes_old},
+    context::{await_own_writes, fill_context, fill_read, takes_old},
     erased::{AnyAnswer, AnyCall, answer_of},
     reports::UnsettledReports,
     request_ids::RequestIds,

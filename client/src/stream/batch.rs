@@ -18,7 +18,7 @@ use super::{
 };
 use crate::{
     AlertClient,
-    call::{fill_context, fill_read, takes_old},
+    call::{await_own_writes, fill_context, fill_read, takes_old},
     codes, limits,
 };
 
@@ -60,6 +60,7 @@ impl AlertClient {
         let BatchOptions { mut context, mut read, max_candidates } = options;
         fill_context(&mut context, self.defaults(), self.routing().random());
         let demand = fill_read(&mut read, self.defaults(), self.session());
+        await_own_writes(&mut read, self.session());
         let (course, batch) = (Course::new(self.clone(), demand), Batch { context, read, max_candidates });
         match self.defaults().only_node {
             Some(_) => duplex::start(course, batch, queries),

@@ -331,6 +331,9 @@ impl<D: Duplex> Driver<D> {
         }
         if let Some(context) = &context {
             self.course.note(context);
+            if D::TO_LEADER {
+                self.course.client.session().note_write(context);
+            }
         }
         let mut has_moved = false;
         for (key, outcome) in outcomes {

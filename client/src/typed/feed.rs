@@ -5,7 +5,7 @@ use std::{collections::VecDeque, time::SystemTime};
 use futures::StreamExt;
 
 use crate::{
-    AlertClient, BoxFuture, Error, Gap, Gaps, WatchStream, codes,
+    AlertClient, BoxFuture, Error, ExportStream, Gap, Gaps, WatchStream, codes,
     pb::{self, feed_event::Change, watch_response::Item},
 };
 
@@ -28,26 +28,45 @@ pub enum Event {
 #[must_use = "await it to start the feed"]
 pub struct FeedOptions {
     client: AlertClient,
-    request: pb::WatchRequest,
+    start: Start,
+    filter: Option<pb::AlertFilter>,
+}
+
+enum Start {
+    Now,
+    After(Vec<u8>),
+    WithStored,
+}
+
+enum Source {
+    Export(ExportStream),
+    Watch(WatchStream),
 }
 
 impl AlertClient {
     /// Once awaited, the feed has every later change, however late it is read. It resumes on any node.
     pub fn feed(&self) -> FeedOptions {
-        FeedOptions { client: self.clone(), request: pb::WatchRequest::default() }
+        FeedOptions { client: self.clone(), start: Start::Now, filter: None }
     }
 }
 
 impl FeedOptions {
-    /// Continues after an earlier [`Feed::cursor`], or the feed cursor of an export.
+    /// Continues after an earlier [`Feed::cursor`], or the feed cursor of an export. An empty cursor is an error.
     pub fn after(mut self, cursor: impl Into<Vec<u8>>) -> Self {
-        self.request.cursor = cursor.into();
+        self.start = Start::After(cursor.into());
+        self
+    }
+
+    /// Delivers each stored alert as [`Event::Changed`], and then the changes. Until the last stored one, the cursor is
+    /// empty.
+    pub fn with_stored(mut self) -> Self {
+        self.start = Start::WithStored;
         self
     }
 
     /// Selects the alerts.
     pub fn filter(mut self, filter: pb::AlertFilter) -> Self {
-        self.request.filter = Some(filter);
+        self.filter = Some(filter);
         self
     }
 }
@@ -58,11 +77,21 @@ impl IntoFuture for FeedOptions {
 
     fn into_future(self) -> Self::IntoFuture {
         Box::pin(async move {
-            let ((client, gaps), cursor) = (self.client.with_gaps(), self.request.cursor.clone());
-            let mut feed =
-                Feed { messages: client.watch(self.request), gaps, cursor, queued: VecDeque::new(), end: None };
+            let ((client, gaps), filter) = (self.client.with_gaps(), self.filter);
+            let cursor = if let Start::After(cursor) = &self.start { cursor.clone() } else { Vec::new() };
+            let source = match &self.start {
+                Start::After(_) if cursor.is_empty() => {
+                    let message = "the feed's cursor is empty; to get the stored alerts first, use `with_stored`";
+                    return Err(Error::local(codes::REQUEST, message));
+                }
+                Start::After(_) | Start::Now => watch(&client, cursor.clone(), filter.clone()),
+                Start::WithStored => {
+                    Source::Export(client.export(pb::ExportRequest { filter: filter.clone(), ..Default::default() }))
+                }
+            };
+            let mut feed = Feed { client, filter, source, gaps, cursor, queued: VecDeque::new(), end: None };
             feed.receive().await?;
-            if feed.cursor.is_empty() {
+            if matches!(self.start, Start::Now) {
                 // The first message fixes the start. Its changes were made before this future returns.
                 feed.cursor = feed.queued.drain(..).next_back().map(|(_, cursor)| cursor).unwrap_or_default();
             }
@@ -71,9 +100,15 @@ impl IntoFuture for FeedOptions {
     }
 }
 
+fn watch(client: &AlertClient, cursor: Vec<u8>, filter: Option<pb::AlertFilter>) -> Source {
+    Source::Watch(client.watch(pb::WatchRequest { context: None, cursor, filter }))
+}
+
 /// A running feed.
 pub struct Feed {
-    messages: WatchStream,
+    client: AlertClient,
+    filter: Option<pb::AlertFilter>,
+    source: Source,
     gaps: Gaps,
     cursor: Vec<u8>,
     /// Each with the cursor after it.
@@ -86,7 +121,8 @@ impl Feed {
     ///
     /// # Errors
     /// Any error ends the feed. After a retryable one, open another feed at [`cursor`](Self::cursor). After
-    /// `TOKEN_INVALID`, `TOKEN_EPOCH` or `TOKEN_FROM_FUTURE`, start again with an export.
+    /// `TOKEN_INVALID`, `TOKEN_EPOCH` or `TOKEN_FROM_FUTURE`, start again
+    /// [`with_stored`](FeedOptions::with_stored) and an empty copy.
     pub async fn next(&mut self) -> Result<Event, Error> {
         loop {
             while let Some((event, cursor)) = self.queued.pop_front() {
@@ -107,9 +143,28 @@ impl Feed {
         &self.cursor
     }
 
+    fn queue_stored(&mut self, page: pb::ExportResponse) {
+        for record in page.records {
+            let id = record.info.as_ref().map(|it| it.id.clone()).unwrap_or_default();
+            self.queued.push_back((Some(Event::Changed(id, record.into())), Vec::new()));
+        }
+        if page.resume_token.is_empty() {
+            self.queued.push_back((None, page.feed_cursor.clone()));
+            self.source = watch(&self.client, page.feed_cursor, self.filter.clone());
+        }
+    }
+
     async fn receive(&mut self) -> Result<(), Error> {
         let unknown = || Error::protocol("the feed has an unknown kind of message; upgrade this client");
-        let (message, gaps) = (self.messages.next().await.ok_or_else(unknown)??, self.gaps.take());
+        let message = match &mut self.source {
+            Source::Watch(messages) => messages.next().await.ok_or_else(unknown)??,
+            Source::Export(pages) => {
+                let page = pages.next().await.ok_or_else(unknown)??;
+                self.queue_stored(page);
+                return Ok(());
+            }
+        };
+        let gaps = self.gaps.take();
         match message.item.ok_or_else(unknown)? {
             Item::Events(events) => {
                 for pb::FeedEvent { cursor, alert_id, change } in events.events {

@@ -21,15 +21,19 @@ impl Alert {
         }
     }
 
-    /// Adds a document to the person's first identity, unless it is there. The store rejects an alert that has a
-    /// document and no name.
+    /// Adds a document to the person's first confirmed identity, or else to the first that is not misused, unless it is
+    /// there. The store rejects an alert that has a document and no name.
     pub fn add_document(&mut self, document: IdentityDocument) {
         let identities = &mut self.identities.get_or_insert_default().identities;
-        if identities.is_empty() {
+        let is =
+            |identity: &Identity, kind| identity.kind.as_ref().is_some_and(|it| it.value.eq_ignore_ascii_case(kind));
+        let confirmed = identities.iter().position(|it| is(it, "confirmed"));
+        let at = confirmed.or_else(|| identities.iter().position(|it| !is(it, "misused"))).unwrap_or(identities.len());
+        if at == identities.len() {
             identities.push(Identity::default());
         }
-        if !identities[0].documents.contains(&document) {
-            identities[0].documents.push(document);
+        if !identities[at].documents.contains(&document) {
+            identities[at].documents.push(document);
         }
     }
 

@@ -3,7 +3,7 @@
 use alert_client::{
     AlertClient, codes, futures,
     pb::{Alert, AlertState, Contact, Core, Identity, IdentityDocument, NameForm, Owner, Source},
-    typed::{Query, Verdict},
+    typed::{Event, Query, Verdict},
 };
 use alert_testkit::TestStore;
 
@@ -40,4 +40,33 @@ async fn concurrent_changes_are_all_kept_and_a_cancelled_alert_is_gone() {
     assert_eq!(bureau.cancel_alert(&id, "located").await.unwrap().state, AlertState::Deleted);
     assert_eq!(verdict(numbers[0]).await, Verdict::Clear);
     assert_eq!(add(numbers[0]).await.unwrap_err().code, codes::WRONG_STATE);
+}
+
+#[tokio::test]
+async fn a_feed_refuses_an_empty_cursor_and_can_begin_with_the_stored_alerts() {
+    let store = TestStore::start();
+    let (bureau, searcher) = (store.bureau(), store.bureau());
+    let id = create_wanted(&bureau).await;
+    assert_eq!(searcher.feed().after([]).await.err().unwrap().code, codes::REQUEST);
+
+    let mut feed = searcher.feed().with_stored().await.unwrap();
+    assert!(matches!(feed.next().await.unwrap(), Event::Changed(stored, _) if stored == id));
+    assert!(matches!(feed.next().await.unwrap(), Event::CaughtUp(_)) && !feed.cursor().is_empty());
+    bureau.cancel_alert(&id, "located").await.unwrap();
+    while !matches!(feed.next().await.unwrap(), Event::Changed(changed, _) if changed == id) {}
+}
+
+#[test]
+fn a_document_goes_to_no_victim() {
+    let with_kinds = |kinds: &[&str]| {
+        let mut alert = Alert::default();
+        let identities = kinds.iter().map(|it| Identity::new(it, NameForm::new("Aurelio", "Stenmarrow")));
+        alert.identities.get_or_insert_default().identities.extend(identities);
+        alert.add_document(IdentityDocument::new("passport", "PT", "QV1000011"));
+        alert.identities.unwrap().identities.iter().position(|it| !it.documents.is_empty()).unwrap()
+    };
+    assert_eq!(
+        [&["misused", "alias", "confirmed"][..], &["misused", "alias"], &["misused"]].map(with_kinds),
+        [2, 1, 1]
+    );
 }
