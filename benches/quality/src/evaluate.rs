@@ -40,6 +40,14 @@ pub enum Series {
     Fault(Fault),
     /// A Latin question; the store has another script alone.
     AcrossScripts,
+    /// One name with a typo, and the whole date.
+    OneName,
+    /// The surname and the given names, each run together, with one more given name than the record has.
+    Booked,
+    /// The same without a date.
+    BookedUndated,
+    /// The same with spaces and without a date, for comparison.
+    SpacedUndated,
     /// One fault and a date, about as many persons of each origin: for the table by origin alone.
     EachOrigin,
     /// A whole date is asked; the record has the year alone, or a span of years.
@@ -50,6 +58,8 @@ pub enum Series {
     Stranger,
     /// Somebody who is not in the store, without one.
     StrangerUndated,
+    /// One name of somebody who is not in the store, with a date of birth.
+    StrangerOneName,
     /// Whoever bears one of the commonest names, with a date of birth.
     Commonest,
     /// The same without one: the worst that can be asked.
@@ -65,6 +75,11 @@ impl Series {
             Self::AsRecorded => "as recorded".into(),
             Self::Fault(fault) => fault.name().into(),
             Self::AcrossScripts => "other script".into(),
+            Self::OneName => "one name with a typo".into(),
+            Self::Booked => "run together, one more name".into(),
+            Self::BookedUndated => "run together, one more name, no date".into(),
+            Self::SpacedUndated => "one more name, no date".into(),
+            Self::StrangerOneName => "stranger, one name".into(),
             Self::EachOrigin => "one fault, each origin".into(),
             Self::RecordedYear => "record: year only".into(),
             Self::RecordedUndated => "record: no date".into(),
@@ -132,6 +147,20 @@ pub fn tasks(population: &Population, linked: &Linked, each: u64, each_origin: u
     series(Series::AcrossScripts, 99, &|number| population.across_scripts(number));
     series(Series::RecordedYear, 101, &|number| population.recorded_in_part(number, true));
     series(Series::RecordedUndated, 102, &|number| population.recorded_in_part(number, false));
+    series(Series::OneName, 104, &|number| {
+        let question = last_name_only(population.question(number)?);
+        Some(Question { asked: perturb.apply(Fault::TypingError, number, &question.asked)?, ..question })
+    });
+    for (booked, space) in [(Series::Booked, ""), (Series::BookedUndated, ""), (Series::SpacedUndated, " ")] {
+        series(booked, 105, &|number| {
+            let (mut question, other) = (population.question(number)?, population.question(number + 1)?);
+            let (surname, mut given) = (question.asked.names.pop()?, question.asked.names);
+            given.insert((number % 2) as usize * given.len(), other.asked.names.first()?.clone());
+            question.asked.names = [surname, given.join(" ")].map(|it| it.replace([' ', '-'], space)).into();
+            question.asked.birth_date.take_if(|_| booked != Series::Booked);
+            (given.len() > 1 && question.asked.names.iter().all(|it| it.is_ascii())).then_some(question)
+        });
+    }
     if each_origin > 0 {
         tasks.extend(of_each_origin(population, &perturb, each_origin, seed));
     }
@@ -146,6 +175,10 @@ pub fn tasks(population: &Population, linked: &Linked, each: u64, each_origin: u
             script: question.script,
         }));
     }
+    let strangers = (population.generated()..).filter_map(|number| population.question(number).map(last_name_only));
+    tasks.extend(
+        strangers.take(each as usize).map(|it| Task { wanted: None, ..Task::about(Series::StrangerOneName, 0, it) }),
+    );
     let commonest = commonest_names(population, each);
     for (series, dated) in [(Series::Commonest, true), (Series::CommonestUndated, false)] {
         tasks.extend(commonest.iter().map(|question| Task {
@@ -167,6 +200,11 @@ pub fn tasks(population: &Population, linked: &Linked, each: u64, each_origin: u
         script: Script::of(&asked.record.names),
     }));
     tasks
+}
+
+fn last_name_only(mut question: Question) -> Question {
+    question.asked.names = Vec::from_iter(question.asked.names.pop());
+    question
 }
 
 /// All generated persons: a step without a common divisor goes through them in an order that has nothing to do with how they

@@ -15,7 +15,8 @@ pub(super) fn of_traveller(traveller: &Traveller, extras: &Extras, with_coincide
     };
     let other_date = traveller.birth_date.zip(traveller.other_birth_year);
     let other_date = other_date.map(|(date, year)| Some(pb::PartialDate { year: Some(year), ..date }));
-    let dates: Vec<_> = [traveller.birth_date].into_iter().chain(other_date).collect();
+    let uncertain = traveller.uncertain_birth_date.filter(|_| traveller.birth_date.is_none());
+    let dates: Vec<_> = [traveller.birth_date].into_iter().chain(other_date).chain(uncertain.map(Some)).collect();
     let mut readings = traveller.name_readings(&extras.other_names);
     // A zone searches its holder too, with the date of birth.
     let holder = format!("{}<<{}", traveller.surname, traveller.given.join("<")).replace(' ', "<").to_uppercase();
@@ -60,7 +61,9 @@ pub(super) fn of_craft(number: &str) -> Vec<pb::Query> {
         ..Default::default()
     };
     let (aircraft, boat) = (Some(object("aircraft")), Some(object("boat")));
-    vec![pb::Query { object: aircraft, ..of_vehicle(number) }, pb::Query { object: boat, ..Default::default() }]
+    // A name is no plate.
+    let vehicle = if number.contains(char::is_numeric) { of_vehicle(number) } else { pb::Query::default() };
+    vec![pb::Query { object: aircraft, ..vehicle }, pb::Query { object: boat, ..Default::default() }]
 }
 
 fn of_vehicle(number: &str) -> pb::Query {
@@ -73,6 +76,14 @@ fn of_vehicle(number: &str) -> pb::Query {
 #[cfg(test)]
 mod tests {
     use super::{super::Document, *};
+
+    #[test]
+    fn an_uncertain_date_is_searched_with_and_without() {
+        let born = Some(pb::PartialDate::ymd(1988, 6, 27));
+        let traveller = Traveller { surname: "THAWZELIN".into(), uncertain_birth_date: born, ..Traveller::default() };
+        let queries = of_traveller(&traveller, &Extras::default(), false);
+        assert_eq!(Vec::from_iter(queries.into_iter().map(|it| it.person.unwrap().birth_date)), [None, born]);
+    }
 
     #[test]
     fn both_centuries_and_every_document_are_searched() {

@@ -1,6 +1,6 @@
 //! The meaning of a passenger list's columns. It knows the column names of `import`, and a few more.
 
-use super::headers::{describes, foreign, hinted, names_another_person};
+use super::headers::{describes, foreign, hinted, is_qualified};
 use crate::{
     alerts::{Column, is_same, unnamed},
     error::quoted,
@@ -19,6 +19,8 @@ pub(super) enum Meaning {
     Born,
     BornMonthFirst,
     BornAndPlace,
+    /// A date of birth that may be another person's.
+    SomebodyBorn,
     Sex,
     Nationality,
     Number(Option<&'static str>),
@@ -82,7 +84,8 @@ pub(super) fn meaning(header: &str) -> Option<Meaning> {
     }
     // Another person's date of birth would hide the traveller's alert.
     let is_date = |it: &Meaning| matches!(it, Meaning::Born | Meaning::BornMonthFirst | Meaning::BornAndPlace);
-    let own = || english(header).filter(|it| !is_date(it) || !names_another_person(header));
+    let own =
+        || english(header).map(|it| if is_date(&it) && is_qualified(header) { Meaning::SomebodyBorn } else { it });
     hinted(header).or_else(|| foreign(header)).or_else(own).or_else(|| describes(header))
 }
 
@@ -158,7 +161,7 @@ fn by_words(header: &str) -> Option<Meaning> {
         _ if has(&["name"]) && has(&["maiden", "birth", "former", "previous", "nick", "married"]) => Meaning::OtherName,
         _ if has(&["birth", "dob"]) && has(&["mmdd"]) && !has(&["yymmdd"]) => Meaning::BornMonthFirst,
         _ if has(&["birth"]) && has(&["date"]) && has(&["place"]) => Meaning::BornAndPlace,
-        _ if has(&["birth"]) && has(&["date"]) || key.starts_with("dob") => Meaning::Born,
+        _ if has(&["birth"]) && has(&["date"]) || key.starts_with("dob") || has_word(&["dob"]) => Meaning::Born,
         _ if person.is_some_and(|rest| ["dob", "sdob", "born", "birthday"].contains(&rest)) => Meaning::Born,
         _ if has_word(&["ship", "vessel", "aircraft", "tail", "imo"]) && !has(&["type", "flag", "list"]) => {
             Meaning::Craft

@@ -69,11 +69,26 @@ const JOURNEY_WORDS: &str = "age airline airport arrival assistance berth birth 
     abflug abflughafen ankunft zielflughafen reisedatum flugnummer hafen ziel klasse kabine \
     origen destino fecha salida llegada puerto embarque desembarque aeropuerto vuelo viaje clase";
 
-const OTHER_PERSONS: &str = "spouse spouses partner wife husband father fathers mother mothers parent parents guardian \
-    guardians child childs infant companion escort sponsor host contact kin emergency";
+/// A header of a date of birth with only these words, and those of a hint, is about the traveller.
+const OWN_BIRTH_WORDS: &str = "date dates of birth dob d o b born birthday birthdate dateofbirth place town city country \
+    passenger passengers traveller travellers traveler travelers pax guest crew member person dd mm mmm mon yy yyyy day month \
+    year format e g eg iso";
 
-pub(super) fn names_another_person(header: &str) -> bool {
-    spelling::words(header).iter().any(|word| is_among(OTHER_PERSONS, word))
+/// True if the header of a date of birth has a further word, which may name another person.
+pub(super) fn is_qualified(header: &str) -> bool {
+    // The words may be run together, as in "PaxDOB".
+    let mut known =
+        Vec::from_iter([OWN_BIRTH_WORDS, HINT_WORDS, HINT_OPENERS].into_iter().flat_map(|it| it.split(' ')));
+    known.sort_by_key(|it| std::cmp::Reverse(it.len()));
+    spelling::words(header).iter().any(|word| {
+        let mut rest = word.trim_matches(char::is_numeric);
+        while let Some(next) =
+            known.iter().filter(|it| it.len() > 1 || **it == rest).find_map(|it| rest.strip_prefix(it))
+        {
+            rest = next;
+        }
+        !rest.is_empty()
+    })
 }
 
 fn is_among(words: &str, word: &str) -> bool {

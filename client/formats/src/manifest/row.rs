@@ -2,7 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use alert_base::{doubts, spreadsheet::is_rounded, time::CivilDate};
+use alert_base::{
+    doubts::{self, Field},
+    spreadsheet::is_rounded,
+    time::CivilDate,
+};
 
 use super::{
     Extras, List, Role, Traveller,
@@ -196,6 +200,14 @@ impl<'a> Header<'a> {
                 draft.extras.other_names.extend(other_names(traveller, text));
             }
             Meaning::Born => traveller.born(text, today),
+            Meaning::SomebodyBorn => {
+                let mut somebody = Traveller::default();
+                somebody.born(text, today);
+                traveller.uncertain_birth_date = traveller.uncertain_birth_date.or(somebody.birth_date);
+                if !self.meanings.values().any(|it| *it == Meaning::Born) {
+                    traveller.warn(format!("searched with and without the date in {}", self.label(cell)));
+                }
+            }
             Meaning::BornMonthFirst => match text.split(['/', '.', '-']).collect::<Vec<_>>()[..] {
                 [month, day, year] if month.len() <= 2 => traveller.born(&format!("{day}/{month}/{year}"), today),
                 _ => traveller.born(text, today),
@@ -207,6 +219,9 @@ impl<'a> Header<'a> {
             Meaning::Mrz => traveller.mrz = format!("{}\n{text}", traveller.mrz).trim().to_owned(),
             Meaning::Vehicle => {
                 if !traveller.searchable(text).is_empty() {
+                    if !field::is_placeholder(text) && doubts::of(Field::Registered, text).is_some() {
+                        traveller.problem(format!("{} is not a registration", quoted(text)));
+                    }
                     draft.extras.vehicles.extend(transport_readings(text));
                 }
             }

@@ -1,8 +1,9 @@
 //! One traveller, and the rules for reading a traveller's fields in every format.
 
 use alert_base::{
-    doubts, mangled,
-    readings::{self, is_placeholder_date},
+    doubts::{self, Doubt, Field},
+    mangled,
+    readings::is_placeholder_date,
     spelling,
     spreadsheet::is_rounded,
     time::CivilDate,
@@ -73,6 +74,8 @@ pub struct Traveller {
     pub birth_date: Option<pb::PartialDate>,
     /// The same two digits a century earlier, if somebody born then may be alive.
     pub other_birth_year: Option<u32>,
+    /// A date that may be the traveller's or another person's, as under "Cardholder date of birth".
+    pub uncertain_birth_date: Option<pb::PartialDate>,
     /// A value of the code list "gender".
     pub gender: Option<&'static str>,
     /// Canonical party codes.
@@ -112,7 +115,7 @@ impl Traveller {
     /// The text of a name or a number; empty if it is a placeholder or a spreadsheet's error.
     pub(super) fn searchable(&mut self, text: &str) -> String {
         let is_error = doubts::is_cell_error(text);
-        if doubts::is_damaged(text) {
+        if doubts::of(Field::Mark, text) == Some(Doubt::Damaged) {
             self.problem(format!("{} is damaged", quoted(text)));
         }
         Some(field::line(text)).filter(|text| !is_error && text.contains(char::is_alphanumeric)).unwrap_or_default()
@@ -127,9 +130,15 @@ impl Traveller {
 
     fn name_part(&mut self, text: &str) -> String {
         // The store repairs the digits that a scanner misread in an MRZ.
-        if self.mrz.is_empty() && !doubts::is_name(mangled::repaired(text).as_deref().unwrap_or(text)) {
-            self.problem(format!("{} is not a name", quoted(text)));
-            self.documents_among(text);
+        match doubts::of(Field::Name, mangled::repaired(text).as_deref().unwrap_or(text))
+            .filter(|_| self.mrz.is_empty())
+        {
+            None => {}
+            Some(Doubt::Damaged) => self.problem(format!("{} is damaged", quoted(text))),
+            Some(_) => {
+                self.problem(format!("{} is not a name", quoted(text)));
+                self.documents_among(text);
+            }
         }
         self.searchable_name(text)
     }
@@ -193,10 +202,10 @@ impl Traveller {
             self.problem(format!("a spreadsheet has rounded the document number {}", quoted(&number)));
         } else if !field::is_placeholder(&number) && !number.eq_ignore_ascii_case("not required") {
             let country = self.country(country);
-            if !doubts::is_document_number(&number, kind) {
+            if doubts::of(Field::Document(kind), &number).is_some() {
                 self.problem(format!("{} is not a document number", quoted(&number)));
                 // It would match an alert that has the same placeholder.
-                if readings::is_placeholder_number(&number) {
+                if doubts::is_placeholder_number(&number) {
                     return;
                 }
             }

@@ -68,9 +68,6 @@ fn a_column_that_may_hold_the_date_or_the_given_names_is_named() {
         let list = format!("Surname,Forenames,Data urodzenia\nPenwarden,Isolde,{date}\n");
         assert_has(&problems(&list), "'Data urodzenia' is not recognised, and may hold the date of birth");
     }
-    for header in ["Booking DOB", "Spouse date of birth", "Date of birth (guardian)"] {
-        assert_has(&problems(&format!("Surname,Forenames,{header}\n{ROW}\n")), "may hold the date of birth");
-    }
     assert_has(&problems("Surname,Ticket holder\nPenwarden,Isolde\n"), "may hold the given names");
     assert_has(&problems("Name,Imię\nPenwarden,Isolde\n"), "'Imię' is not recognised, and may hold the given names");
     assert_eq!(problems(&format!("Surname,Forenames,Travelling\nPenwarden,Isolde,01/08/{}\n", TODAY.year)), "");
@@ -78,6 +75,23 @@ fn a_column_that_may_hold_the_date_or_the_given_names_is_named() {
     let beside_a_birth = read(format!("Surname,Forenames,DOB,Member since\n{ROW},01/02/2003\n"));
     assert_is_read(&beside_a_birth);
     assert_has(&beside_a_birth.manifest.warnings[0], "'Member since'");
+}
+
+#[test]
+fn a_date_of_birth_under_a_qualified_header_may_be_another_persons() {
+    for header in [
+        "Booking DOB",
+        "Spouse date of birth",
+        "Date of birth (guardian)",
+        "Cardholder date of birth",
+        "Date of birth of lead passenger",
+        "PayerDateOfBirth",
+    ] {
+        let list = read(format!("Surname,Forenames,{header}\n{ROW}\n"));
+        let Traveller { birth_date, uncertain_birth_date, warnings, .. } = &list.manifest.travellers[0];
+        assert_eq!([*birth_date, *uncertain_birth_date], [None, Some(pb::PartialDate::ymd(1990, 2, 14))], "{header}");
+        assert_has(&warnings[0], header);
+    }
 }
 
 #[test]

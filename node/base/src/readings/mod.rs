@@ -6,8 +6,8 @@
 mod name;
 mod number;
 
-pub use name::{is_link, is_placeholder_name, is_title, names, untitled};
-pub use number::{Number, craft_names, is_placeholder_number, numbers};
+pub use name::{is_link, is_title, names, untitled};
+pub use number::{Number, craft_names, numbers};
 
 /// The letters and digits, in capitals.
 pub fn compact(text: &str) -> String {
@@ -20,9 +20,4 @@ pub fn is_placeholder_date(year: Option<u32>, month: Option<u32>, day: Option<u3
         (year, month, day),
         (Some(1899), Some(12), Some(30 | 31)) | (Some(..=1901), None | Some(1), None | Some(1))
     )
-}
-
-/// True for a promise of a value, in [`compact`] form.
-fn is_promise(key: &str) -> bool {
-    matches!(key, "TBA" | "TBC" | "TBD" | "TBN" | "TOBEADVISED" | "TOBECONFIRMED" | "TOFOLLOW" | "DITTO" | "ASABOVE")
 }

@@ -2,7 +2,7 @@
 
 use std::collections::HashSet;
 
-use super::{compact, is_promise};
+use super::compact;
 use crate::mangled;
 
 /// Booking systems attach these to a given name. Hardly any name ends with one.
@@ -18,13 +18,6 @@ const WORDS_MAX: usize = 12;
 pub fn is_link(word: &str) -> bool {
     let links = ["AKA", "FKA", "ALIAS", "NEE", "NÉE", "GEB", "VEL", "ÉPOUSE", "EPOUSE", "FORMERLY", "PREVIOUSLY"];
     links.contains(&&*compact(word))
-}
-
-/// True if a surname or given name stands in for one that the person has.
-pub fn is_placeholder_name(name: &str) -> bool {
-    let key = compact(name);
-    let is_ditto = key.is_empty() && name.contains(['"', '\'', '〃', '”', '“', '^', '*']);
-    is_ditto || name.eq_ignore_ascii_case("-do-") || is_promise(&key) || matches!(&*key, "INFANT" | "PASSENGER")
 }
 
 /// A word in capitals without each title that may be attached to it. Many results are wrong, as for ADAMS.

@@ -2,7 +2,7 @@
 
 use std::collections::HashSet;
 
-use super::{compact, is_promise};
+use super::compact;
 use crate::{party, pb};
 
 /// With this many letters and digits, a group may be a number by itself.
@@ -23,16 +23,6 @@ pub struct Number {
     /// True if the rest of the text may belong to the number, as a series does. Two such readings prove nothing by
     /// being equal: AB 1234567 is not CD 1234567.
     pub is_cut: bool,
-}
-
-/// True if the text stands in for a number, or masks part of it.
-pub fn is_placeholder_number(text: &str) -> bool {
-    let key = compact(text);
-    is_promise(&key)
-        || matches!(&*key, "UNKNOWN" | "NOTKNOWN" | "NONE" | "NULL" | "NA")
-        || key.bytes().all(|byte| byte == b'0')
-        || key.starts_with("XXX")
-        || key.ends_with("XXXX")
 }
 
 /// Each reading other than the whole text, once. The cut ones come last.

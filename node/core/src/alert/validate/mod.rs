@@ -21,6 +21,7 @@ mod person;
 mod rest;
 mod restriction;
 mod rules;
+mod spelling;
 
 use prost::Message;
 

@@ -1,5 +1,7 @@
 //! Checks that several sections share: places, numbers and machine-readable zones (MRZs).
 
+use alert_base::doubts::{self, Field};
+
 use super::checker::{
     Checker,
     Need::{self, Optional},
@@ -35,8 +37,11 @@ pub(super) fn number(check: &mut Checker, field: &str, number: &str, need: Need)
     if super::is_spreadsheet_number(number) {
         let message = "looks reformatted by a spreadsheet, so searches will miss it; enter it again as text";
         check.warn_at(field, fault::SPREADSHEET_NUMBER, message);
-    } else if number.contains(char::is_alphanumeric) && alert_base::readings::is_placeholder_number(number) {
-        check.warn_at(field, fault::UNUSUAL, "looks like a placeholder; omit the number if it is not known");
+    } else if number.contains(char::is_alphanumeric)
+        && let Some(doubt) = doubts::of(Field::Mark, number)
+    {
+        let message = format!("searches may miss it: {}, or omit the number if it is not known", doubt.advice());
+        check.warn_at(field, fault::UNUSUAL, &message);
     }
 }
 

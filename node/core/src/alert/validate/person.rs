@@ -1,6 +1,9 @@
 //! Section 3: persons and organisations.
 
-use alert_base::mangled;
+use alert_base::{
+    doubts::{self, Doubt, Field},
+    mangled,
+};
 
 use super::{
     checker::{
@@ -8,7 +11,7 @@ use super::{
         Need::{self, Optional, Required},
     },
     date::{self, When},
-    number,
+    number, spelling,
 };
 use crate::{
     alert::{
@@ -38,6 +41,10 @@ pub(super) fn identities(check: &mut Checker, section: &pb::IdentitySection) {
         grading(check, &role.grading);
     });
     check.each("organisations", &section.organisations, IDENTITIES_MAX, organisation);
+    if spelling::lacks_latin_form(section) {
+        let message = "a search in Latin letters may miss a name in this script; add the spelling of the passport";
+        check.warn_at("identities", fault::UNUSUAL, message);
+    }
 }
 
 /// An identity apart from its kind; also of a victim.
@@ -128,10 +135,17 @@ fn name_text(check: &mut Checker, field: &str, text: &str, need: Need) {
         let message =
             format!("the name {what} question marks or boxes; if letters were lost, export it again as UTF-8");
         check.warn_at(field, if has_no_letter { fault::UNUSUAL } else { fault::LOST_CHARACTERS }, &message);
-    } else if mangled::has_escapes(text) {
-        check.warn_at(field, fault::DOUBLE_ENCODED, "looks double-encoded: replace the escapes with their letters");
     } else if has_no_letter {
         check.warn_at(field, fault::UNUSUAL, "the name contains no letter");
+    } else if let Some(doubt) = doubts::of(Field::Name, text).filter(|it| *it != Doubt::NoName)
+        // Every text has that warning.
+        && !mangled::is_double_encoded(text)
+    {
+        let (code, cause) = match doubt {
+            Doubt::Damaged => (fault::DOUBLE_ENCODED, "looks double-encoded, or read in a wrong code page"),
+            _ => (fault::UNUSUAL, "looks like no name"),
+        };
+        check.warn_at(field, code, &format!("{cause}, so searches may miss it: {}", doubt.advice()));
     }
 }
 

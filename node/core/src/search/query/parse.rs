@@ -2,11 +2,12 @@
 //! once.
 
 mod companies;
+mod internal_passport;
 mod person;
 mod readings;
 mod zone;
 
-use alert_base::{doubts, readings::is_placeholder_number, time::CivilDate};
+use alert_base::time::CivilDate;
 use prost::Message;
 
 use super::{Gap, Leg, NumberQuery, ParsedQuery, typed};
@@ -23,6 +24,8 @@ use crate::{
         },
     },
 };
+
+const MISTYPED: &str = "correct the number, whose check digit does not match";
 
 /// Checks a query and reads it by `normaliser`. `reference_year` is the present year: the pivot of two-digit years of birth.
 /// What cannot be searched is a warning beside what can. The error is for a query in which nothing can, and holds every
@@ -163,9 +166,6 @@ impl Parser {
             self.refuse(path, code, message);
             return None;
         }
-        if text.contains('_') {
-            self.parsed.gaps.push(Gap::unless_found("give the whole number, because _ is not a wildcard"));
-        }
         let mut number = NumberQuery { only_leg: self.explicit, ..NumberQuery::new(self.parsed.normaliser, leg, text) };
         number.with_other_zeros = typed::with_other_zeros(text, &number.number);
         if number.number.is_empty() {
@@ -179,13 +179,6 @@ impl Parser {
         if let Some(mut number) = self.number(Leg::Document, "query.document.number", &document.number) {
             number.country = self.party("query.document.issuing_country", document.issuing_country.as_ref());
             number.document_type = value(&document.r#type);
-            let kind = Some(&*number.document_type).filter(|kind| !kind.is_empty());
-            if is_placeholder_number(&document.number) {
-                // An alert with the same placeholder says nothing about the document.
-                self.parsed.gaps.push(Gap::always("give the number itself, not a placeholder"));
-            } else if typed::is_remark(&document.number) || !doubts::is_document_number(&document.number, kind) {
-                self.parsed.gaps.push(Gap::unless_found("give the document's number alone, not a remark"));
-            }
             self.add_number(number, &document.number);
         } else if document.number.is_empty() {
             self.refuse("query.document.number", "REQUIRED", "a document search needs a number");
@@ -243,6 +236,7 @@ impl Parser {
             let refined = number.normaliser.refine(NumberKind::Imo, number.number.clone());
             if number.object_class == "boat" && check_digit::imo(&refined) == Some(false) {
                 self.warn("query.object.number", "CHECK_DIGIT", "the check digit of the IMO number does not match");
+                self.parsed.gaps.push(Gap::unless_found(MISTYPED));
             }
             if number.object_class == "container" && check_digit::container(&number.number) == Some(false) {
                 self.warn(
@@ -250,6 +244,7 @@ impl Parser {
                     "CHECK_DIGIT",
                     "the check digit of the container number does not match",
                 );
+                self.parsed.gaps.push(Gap::unless_found(MISTYPED));
             }
             self.add_number(number, &object.number);
         } else if object.number.is_empty() {

@@ -41,13 +41,6 @@ pub fn refusal_of_number(text: &str) -> Option<(&'static str, &'static str)> {
     ))
 }
 
-/// True for a document number without a digit, or for words beside a count or a year: "see page 2".
-pub fn is_remark(text: &str) -> bool {
-    let digits = text.matches(char::is_numeric).count();
-    let is_word = |word: &str| word.len() >= 3 + usize::from(digits > 2) && word.chars().all(char::is_alphabetic);
-    digits == 0 || digits <= 4 && text.split_whitespace().any(is_word)
-}
-
 /// The digits before zero decimals: 533190426 of "533,190,426.00".
 fn without_decimals(text: &str) -> Option<String> {
     let (whole, zeros) = text.trim().rsplit_once(['.', ','])?;

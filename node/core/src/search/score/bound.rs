@@ -14,6 +14,7 @@ const PAIRINGS_MAX: usize = 12;
 /// What a name must reach.
 pub struct Bound<'a> {
     pub points: u32,
+    pub has_exact_date: bool,
     /// The tokens that conflict if they match nothing.
     pub query: Places,
     pub record: Places,
@@ -62,7 +63,7 @@ impl Bound<'_> {
             missing_points(missing, self.profile)
         };
         // The scorer raises these two to the threshold.
-        let may_have_all = asked == 0 && (points >= CLOSE || !is_weak);
+        let may_have_all = asked == 0 && (points >= CLOSE || !is_weak || self.has_exact_date);
         let may_have_extra_word = !chosen.has_inexact && (1..chosen.count).contains(&conflicts);
         points.saturating_sub(taken) >= self.points || may_have_all || may_have_extra_word
     }

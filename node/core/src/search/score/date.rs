@@ -81,8 +81,18 @@ impl DateMatch {
     }
 }
 
+/// Programs store the zero of Unix time when they have no date, so it contradicts no other.
+pub const UNIX_ZERO: Date = Date { year: 1970, month: 1, day: 1 };
+
 /// Compares a query's date with one date of a record.
 pub fn compare(query: Date, birth: BirthDate) -> DateMatch {
+    match as_stored(query, birth) {
+        DateMatch::Conflict if birth.date == UNIX_ZERO => DateMatch::Unknown,
+        agreement => agreement,
+    }
+}
+
+fn as_stored(query: Date, birth: BirthDate) -> DateMatch {
     if !query.is_known() {
         return DateMatch::NotAsked;
     }

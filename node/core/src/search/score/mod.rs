@@ -2,7 +2,6 @@
 //! floating point and depends on no order other than the record's own.
 
 pub mod assign;
-pub mod booking;
 pub mod bound;
 pub mod date;
 pub mod distance;
@@ -11,6 +10,7 @@ pub mod name;
 pub mod person;
 pub mod sounds_like;
 pub mod spacing;
+pub mod split;
 pub mod token;
 pub mod weight;
 pub mod word_groups;

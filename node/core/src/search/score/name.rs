@@ -7,9 +7,8 @@ use smallvec::SmallVec;
 use super::{
     FULL,
     assign::{Assignment, Pairing, Pairings, Places},
-    booking,
     join::{JOINED_OTHERWISE, Join, Spelling, SpellingBook, joins, may_be},
-    spacing,
+    spacing, split,
     token::{self, AskedToken, SAME_LOOSELY},
     word_groups::TITLES,
 };
@@ -34,6 +33,8 @@ pub struct NameScore {
     pub missing_points: u32,
     /// One name alone agrees, and one side has more.
     pub is_weak: bool,
+    /// The query has one name, which matches one of the record's in some way.
+    pub has_only_name: bool,
     /// How much of it is the name that was asked for.
     pub naming: Naming,
     /// It has every name that was asked for, letter by letter, and may have others.
@@ -54,6 +55,8 @@ pub struct NameScore {
     pub missing: u32,
     /// Which tokens matched which, in the query's order.
     pub pairings: Pairings,
+    /// The query's tokens that `pairings` refer to, if its joined words were split.
+    pub split: Option<Rc<[Token]>>,
 }
 
 /// How much of a record's name is the name that was asked for: what coincidence goes by.
@@ -150,6 +153,44 @@ impl<'a> AskedName<'a> {
 
     /// Compares it with a name of a record. `None` when no token agrees.
     pub fn compare(&self, record: &[Token], may_be_cut: bool, profile: &pb::SearchProfile) -> Option<NameScore> {
+        let written = self.as_written(record, may_be_cut, profile);
+        if written.as_ref().is_some_and(|it| it.has_all || it.points >= DISTANT_BELOW) {
+            return written;
+        }
+        let is_better = |booked: &NameScore| match &written {
+            None => true,
+            Some(it) if it.points >= profile.threshold => booked.points > it.points && booked.missing <= it.missing,
+            // A match with an extra word counts without a date too.
+            Some(it) => booked.points > it.points && (booked.points >= profile.threshold || !it.has_extra_word),
+        };
+        self.as_booked(record, may_be_cut, profile).filter(is_better).or(written)
+    }
+
+    /// With its joined words split, and perhaps cut to the length of a field. A cut, or a doubtful split, is enough
+    /// only beside the exact date of birth.
+    fn as_booked(&self, record: &[Token], may_be_cut: bool, profile: &pb::SearchProfile) -> Option<NameScore> {
+        let split = split::split(self.tokens, record);
+        let mut is_doubtful = split.as_ref().is_some_and(|it| it.is_doubtful);
+        let split = split.map(|it| Rc::<[Token]>::from(it.tokens));
+        let tokens = split.as_deref().unwrap_or(self.tokens);
+        let compare = |may_be_cut| AskedName::new(tokens).as_written(record, may_be_cut, profile);
+        let mut score = split.as_ref().and_then(|_| compare(may_be_cut));
+        // The index does not look for a piece that is joined again with its neighbour.
+        is_doubtful |= score.iter().flat_map(|it| &it.pairings).any(|it| it.query.len() > 1);
+        if score.as_ref().is_none_or(|it| it.points < spacing::A_LETTER_OFF)
+            && split::may_be_cut(tokens, record)
+            && let Some(cut) = compare(true).filter(|it| it.points >= spacing::A_LETTER_OFF)
+        {
+            (score, is_doubtful) = (Some(cut), true);
+        }
+        // A split can be chosen to fit, so distant spellings alone prove nothing.
+        let is_close = |it: &Pairing| it.points >= CLOSE && it.record.of(record).any(|it| it.role == Role::Name);
+        let score = score.filter(|it| !it.is_weak && it.pairings.iter().any(is_close))?;
+        Some(if is_doubtful { score.for_exact_date() } else { score })
+            .map(|it| NameScore { split: split.clone(), ..it })
+    }
+
+    fn as_written(&self, record: &[Token], may_be_cut: bool, profile: &pb::SearchProfile) -> Option<NameScore> {
         let by_words = self.assign(Pairings::new(), record, may_be_cut, profile);
         // Word by word and the best first, one may be taken from the neighbour that it is joined with: of IVAN GEORGIEV GEORGIEV the first
         // GEORGIEV. Such names are few, and are compared again.
@@ -159,9 +200,7 @@ impl<'a> AskedName<'a> {
         // A match with an extra word counts without a date too, which this one does not.
         let may_be_attached = by_words.as_ref().is_some_and(|score| !score.has_extra_word);
         let attached = || may_be_attached.then(|| spacing::with_attached_letters(self.tokens, record))?;
-        let may_be_booked = may_be_attached || by_words.is_none();
-        let booked = || may_be_booked.then(|| booking::joined_and_cut(self.tokens, record))?;
-        let mistyped = || spacing::a_letter_off(self.tokens, record).or_else(attached).or_else(booked);
+        let mistyped = || spacing::a_letter_off(self.tokens, record).or_else(attached);
         let mistyped = is_poor.then(mistyped).flatten();
         let others = [respaced, mistyped.into_iter().collect(), rivals].into_iter().filter(|first| !first.is_empty());
         let judge = |first| self.judge(record, self.assign(first, record, may_be_cut, profile), profile);
@@ -316,13 +355,15 @@ impl<'a> AskedName<'a> {
                 _ => conflicts < matched && !replaces_outer_name(&chosen, query.len(), record.len()),
             };
         let (points, missing_points) = (points.saturating_sub(taken), taken.min(points));
-        let is_abbreviated = |pairing: &Pairing| matches!(pairing.how, explain::INITIAL | explain::PREFIX);
         let spelt_out = chosen.iter().filter(strong).filter(|pairing| !is_abbreviated(pairing));
         let worst = spelt_out.map(|pairing| pairing.points).min().unwrap_or(FULL);
         Some(NameScore {
             points,
             missing_points,
             is_weak,
+            has_only_name: is_weak
+                && asked.names == 0
+                && chosen.iter().filter(strong).all(|it| it.query.len() == 1 && !is_abbreviated(it)),
             naming,
             has_all,
             is_full_name: are_close && conflicts == 0 && !is_weak && query.len().max(record.len()) > 1,
@@ -335,19 +376,36 @@ impl<'a> AskedName<'a> {
             conflicts,
             missing,
             pairings: chosen,
+            split: None,
         })
     }
 
     /// A score of this name in words, for callers.
     pub fn explain(&self, score: &NameScore, record: &[Token]) -> Vec<pb::TokenMatch> {
         let explain = |pairing: &Pairing| pb::TokenMatch {
-            query: text(pairing.query.of(self.tokens)),
+            query: text(pairing.query.of(score.split.as_deref().unwrap_or(self.tokens))),
             matched: text(pairing.record.of(record)),
             how: pairing.how.to_owned(),
             points: pairing.points,
         };
         score.pairings.iter().map(explain).collect()
     }
+}
+
+impl NameScore {
+    /// With no more points than are enough beside the exact date of birth.
+    fn for_exact_date(mut self) -> Self {
+        if self.points > spacing::A_LETTER_OFF {
+            self.pairings.iter_mut().for_each(|it| it.points = spacing::A_LETTER_OFF);
+            (self.points, self.missing_points) = (spacing::A_LETTER_OFF, 0);
+        }
+        let naming = if self.naming == Naming::Same { Naming::Near } else { self.naming };
+        Self { naming, has_all: false, is_full_name: false, has_extra_word: false, is_distant: true, ..self }
+    }
+}
+
+fn is_abbreviated(pairing: &Pairing) -> bool {
+    matches!(pairing.how, explain::INITIAL | explain::PREFIX)
 }
 
 fn joined(points: u32, query: Places, record: Places) -> Pairing {

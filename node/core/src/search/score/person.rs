@@ -129,8 +129,10 @@ impl<'a> Scorer<'a> {
         let mut base = combine(if is_sure { name.points.max(SAME_NAME) } else { name.points }, date, profile);
         // A query with a date of birth is about a person, so one word of an organisation's name is not enough.
         let has_all = name.has_all && !(traits.is_organisation && query.birth_date.is_known());
-        let least = if has_all { profile.threshold } else { 0 };
-        if date.is_all_asked() {
+        // An officer asks by radio for a surname and a date, and may mishear the name.
+        let is_forgiven = name.has_only_name && date == DateMatch::Exact;
+        let least = if has_all || is_forgiven { profile.threshold } else { 0 };
+        if date.is_all_asked() || is_forgiven {
             base = base.max(least);
         }
         // One name and a partly matching date are two weak signs, and many people have both.

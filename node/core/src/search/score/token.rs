@@ -249,7 +249,12 @@ fn initial(pair: &Pair<'_>) -> Step {
 
 /// ALEXAN, cut short, and ALEXANDROS.
 fn prefix(pair: &Pair<'_>) -> Step {
-    when(pair.may_be_cut && pair.record.base.starts_with(&pair.query.base), PREFIX, explain::PREFIX)
+    when(pair.may_be_cut && begins(pair.query, pair.record), PREFIX, explain::PREFIX)
+}
+
+/// True if `word`, with or without its marks spelt out, begins with `start`.
+pub fn begins(start: &Token, word: &Token) -> bool {
+    word.base.starts_with(&start.base) || word.expanded().starts_with(&start.base)
 }
 
 /// MOHAMED and محمد.

@@ -31,7 +31,7 @@ fn a_name_that_is_run_together_and_cut_needs_the_exact_date() {
         assert_eq!(store.ids(&named(name, born)), [ids[wanted]], "{name}");
     }
     assert_eq!(store.ids(&named("VALDERRANOQU/MARCELOIGN", Some(date(1975, 8, 18)))), []);
-    for other in ["VALDERRANOPERES/MARCELOIGN", "VALDERRANOQU/MARCELOJUL", "VALDERR/MARC"] {
+    for other in ["VALDERRANOPERES/MARCELOJULIO", "VALDERR/MARC"] {
         assert_eq!(store.ids(&named(other, born)), [], "{other}");
     }
 }
@@ -57,6 +57,71 @@ fn generated_names_are_found_wherever_a_booking_cuts_them() {
         }
     }
     assert!(asked > 100, "{asked}");
+}
+
+#[test]
+fn a_name_that_is_run_together_is_found_beside_a_second_difference() {
+    let (mut store, born) = (Store::new(), Some(date(1975, 8, 19)));
+    for (number, (stored, asked, needs_date)) in (1..).zip([
+        ("Babatunde Oyewarun", "OYEWARUN/OLUWASEUNBABATUNDE", false),
+        ("Lorenzo Quintarelle", "QUINTARELLEDORIA/LORENZOMARIA", false),
+        ("Mohammed Tarnwick", "TARNWICK/TARIQMUHAMMAD", false),
+        ("Ali Hassan Omar Khalid Yusuf Wexlowe", "WEXLOWE/ALIHASSANOMARKHALIDYUSUF", false),
+        ("Константин Аркадьевич Вышнегорский", "VYSHNEGORSKIY/KONSTANTINARKA", true),
+    ]) {
+        let wanted = store.add(number, person(stored, born));
+        for born in [born, born.filter(|_| needs_date)] {
+            assert_eq!(store.ids(&named(asked, born)), [wanted], "{asked} {born:?}");
+        }
+    }
+}
+
+#[test]
+fn generated_names_are_found_without_spaces_whenever_they_are_found_with_them() {
+    let (generator, born) = (Generator::new(12), Some(date(1975, 8, 19)));
+    let words = |number| {
+        let parts = generator.person(number).identities?.identities.first()?.names.first()?.parts.clone();
+        let tokens = Normaliser::default().tokens(&Vec::from_iter(parts.iter().map(|it| &*it.text)));
+        Some(Vec::from_iter(tokens.iter().map(|it| it.base.clone())))
+            .filter(|it| it.len() > 1 && it.concat().is_ascii())
+    };
+    // With the exact date, and with a record that has none.
+    let (mut asked, mut missed) = ([0; 2], [Vec::new(), Vec::new()]);
+    for (number, stored, other) in (0..600).filter_map(|it| Some((it as usize, words(it)?, words(it + 1000)?))) {
+        let (surname, mut given) = stored.split_last().map(|(last, rest)| (last, rest.to_vec())).unwrap();
+        // Every third passport has the names of its record. The others have one more, at any place.
+        if number % 3 > 0 {
+            given.insert(number / 3 % (given.len() + 1), other[0].clone());
+        }
+        let [spaced, joined] = [" ", ""].map(|space| format!("{surname}/{}", given.join(space)));
+        for (at, stored_born) in [born, None].into_iter().enumerate() {
+            let mut store = Store::new();
+            store.add(1, person(&stored.join(" "), stored_born));
+            let is_found = |name: &str| {
+                let answer = store.search(&officer(), &named(name, born));
+                answer.found.len() + answer.coincidences as usize > 0
+            };
+            if is_found(&spaced) {
+                asked[at] += 1;
+                missed[at].extend((!is_found(&joined)).then(|| format!("{joined} for {}", stored.join(" "))));
+            }
+        }
+    }
+    assert!(
+        asked[1] > 400 && missed[0].len() * 100 <= asked[0] && missed[1].len() * 100 <= asked[1] * 2,
+        "{asked:?} {missed:#?}"
+    );
+}
+
+#[test]
+fn one_name_with_the_exact_date_forgives_one_error() {
+    let (mut store, born) = (Store::new(), Some(date(1981, 3, 14)));
+    let wanted = store.add(1, person("Aurelio Stenmarrow", born));
+    for name in ["Stenmarrov", "Stanmarrow", "Stenmarow", "Stenmarrwo", "Aurelia"] {
+        assert_eq!(store.ids(&named(name, born)), [wanted], "{name}");
+        assert_eq!(store.ids(&named(name, Some(date(1981, 3, 15)))), [], "{name}");
+    }
+    assert_eq!(store.ids(&named("Pim Stenmarrov", born)), []);
 }
 
 #[test]

@@ -101,9 +101,27 @@ const ODD_NAMES: &[&str] = &[
     "-do-",
     "Infant",
     "FNU",
+    "undefined",
+    "Unbekannt",
+    "£",
 ];
-const ODD_NUMBERS: &[&str] =
-    &["TBA", "0000", "XXXX", "*", "PASSPORT", "SMITH", "see page", "5.33E+08", "?", "#SPILL!", "Ã¼", "1234", "####"];
+const ODD_NUMBERS: &[&str] = &[
+    "TBA",
+    "0000",
+    "XXXX",
+    "*",
+    "PASSPORT",
+    "SMITH",
+    "see page",
+    "5.33E+08",
+    "?",
+    "#SPILL!",
+    "Ã¼",
+    "1234",
+    "####",
+    "•••",
+    "_",
+];
 
 proptest! {
     #![proptest_config(ProptestConfig {
@@ -140,4 +158,26 @@ proptest! {
         prop_assert!(!is_doubted || !is_plain, "{row}");
         prop_assert!(is_plain || row != "Orlend,Maud,04/03/1971,QK7730415");
     }
+}
+
+#[test]
+fn a_programs_default_date_hides_nobody() {
+    let real = date(1961, 10, 9);
+    for (stored, asked) in [(real, date(1970, 1, 1)), (real, date(2026, 8, 4)), (date(1970, 1, 1), real)] {
+        let mut store = Store::new();
+        let wanted = store.add(1, person("Dennis Harlane", Some(stored)));
+        let parsed = parse_on(&named("Dennis Harlane", Some(asked)), TODAY.year, TODAY, Normaliser::default()).unwrap();
+        let answer = store.search_parsed(&officer(), &parsed, store.rules.search_profile());
+        assert_eq!(Vec::from_iter(answer.found.iter().map(|it| it.id)), [wanted], "{stored:?} by {asked:?}");
+    }
+}
+
+#[test]
+fn the_zone_of_a_russian_internal_passport_is_read() {
+    let mrz = "PNRUSWERBAT32V<<7RIQ<IL9I3<<<<<<<<<<<<<<<<<<\n4618305720RUS7509247M<<<<<<<9190815770064<78";
+    let mut store = Store::new();
+    let wanted = store.add(1, person("Юрий Ильич Щербатчёв", Some(date(1975, 9, 24))));
+    assert_eq!(store.ids(&pb::Query::mrz(mrz)), [wanted]);
+    let parsed = parse_on(&pb::Query::mrz(mrz), TODAY.year, TODAY, Normaliser::default()).unwrap();
+    assert!(parsed.numbers.iter().any(|it| it.number == "4619830572"));
 }

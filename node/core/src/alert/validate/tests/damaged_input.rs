@@ -14,6 +14,9 @@ fn a_damaged_name_is_accepted_with_one_warning() {
     for (surname, warning) in [
         ("BjÃ¶rklund", "DOUBLE_ENCODED"),
         ("Bj&ouml;rklund", "DOUBLE_ENCODED"),
+        ("Âåòðÿíñêèé", "DOUBLE_ENCODED"),
+        ("Wa³êsa", "DOUBLE_ENCODED"),
+        ("undefined", "UNUSUAL"),
         ("Bj?rklund", "LOST_CHARACTERS"),
         ("?????", "UNUSUAL"),
     ] {
@@ -71,4 +74,21 @@ fn the_errors_of_an_oversized_record_are_few_and_short() {
     assert_eq!((faults[0].code.as_str(), faults[1].code.as_str()), ("TOO_LARGE", "TOO_MANY"));
     assert_eq!(faults.len(), FAULTS_MAX);
     assert_eq!(faults.iter().filter(|fault| fault.message.contains("nearest")).count(), FAULTS_WITH_SUGGESTIONS_MAX);
+}
+
+#[test]
+fn a_name_that_a_latin_query_may_miss_gets_a_warning() {
+    for (surname, given, country, warns) in [
+        ("山田", "太郎", "JP", true),
+        ("林", "健", "JP", true),
+        ("王", "小明", "CN", false),
+        ("ใจดี", "สมชาย", "TH", true),
+    ] {
+        let faults = person_with(|alert| {
+            let identity = identity_of(alert);
+            (identity.names, identity.nationalities) =
+                (vec![pb::NameForm::new(given, surname)], vec![pb::Party::new(country)]);
+        });
+        assert_eq!(faults.iter().any(|it| it.message.contains("spelling of the passport")), warns, "{surname}");
+    }
 }

@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use crate::search::{names::segment::Day, normalise::date::Date, query::PersonQuery};
+use crate::search::{names::segment::Day, normalise::date::Date, query::PersonQuery, score::date::UNIX_ZERO};
 
 /// The rows that a query reads.
 pub struct Days {
@@ -22,7 +22,7 @@ impl Days {
             return Self { exact: Vec::new(), near: vec![Day::ALL] };
         }
         let (mut exact, mut near) = (Vec::new(), Vec::with_capacity(80));
-        near.push(Day::of_years(0, 0, false));
+        near.extend([Day::of_years(0, 0, false), Day::of(UNIX_ZERO)..=Day::of(UNIX_ZERO)]);
         for date in dates.into_iter().filter(|date| date.year != 0) {
             let (before, after) = (date.year - 1, date.year + 1);
             near.push(Day::of_years(before, after, false));
@@ -67,7 +67,9 @@ mod tests {
         let of_year = |year| (0..=12).flat_map(move |month| (0..=31).map(move |day| Date { year, month, day }));
         for asked in [0, 1979, 2000].into_iter().flat_map(of_year) {
             let days = Days::of_dates([asked, Date::UNKNOWN]);
-            for date in [0, 1879, 1969, 1978, 1979, 1980, 1997, 1999, 2000, 2001, 2010].into_iter().flat_map(of_year) {
+            for date in
+                [0, 1879, 1969, 1970, 1978, 1979, 1980, 1997, 1999, 2000, 2001, 2010].into_iter().flat_map(of_year)
+            {
                 if compare(asked, BirthDate { date, year_to: date.year }) != DateMatch::Conflict {
                     let day = Day::of(date);
                     let is_read = days.exact.contains(&day) || days.near.iter().any(|near| near.contains(&day));

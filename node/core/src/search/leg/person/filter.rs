@@ -7,7 +7,7 @@ use super::{
     marks::Mark,
 };
 use crate::search::{
-    names::features::{Features, Initials, Part, Reading, readings},
+    names::features::{Features, Initials, Part, Reading, is_two_at_most, readings},
     normalise::{
         name::{Role, TOKENS_MAX},
         written,
@@ -18,6 +18,7 @@ use crate::search::{
         join::{JOINED, JOINED_OTHERWISE},
         name::is_optional,
         person::Scorer,
+        split,
     },
 };
 
@@ -34,6 +35,9 @@ pub struct Filter {
     /// All tokens as one word.
     whole: Option<Part>,
     first_letters: u32,
+    /// The tokens that may be split beside the exact date, and those that may be split beside any.
+    pub splittable: u32,
+    pub joined: u32,
     /// The tokens that conflict if they match nothing.
     pub required: u32,
     /// The most that a compound earns which has other letters than its token.
@@ -77,6 +81,8 @@ impl Filter {
             wholes: Vec::from_iter(tokens.iter().enumerate()).chunks(LANES).map(Wholes::new).collect(),
             whole: joined(tokens.iter()),
             first_letters: tokens.iter().fold(0, |all, token| all | token.first_letters),
+            splittable: Places::from_iter((0..name.len()).filter(|at| split::may_split(&name[*at]))).0,
+            joined: Places::from_iter((0..name.len()).filter(|at| split::may_be_joined(&name[*at]))).0,
             required: required.collect::<Places>().0,
             beginnings: (0..name.len())
                 .filter(|at| scorer.query.names_may_be_cut || tokens[*at].initials == Initials::Certainly)
@@ -172,6 +178,14 @@ impl Filter {
                 }
             }
         }
+    }
+
+    /// Those of the `tokens` that are longer than a word, and have nearly all its letters.
+    pub fn may_hold(&self, tokens: u32, word: &Features) -> Places {
+        let holds = |token: &Features| {
+            word.part.length < token.reading.longest && is_two_at_most(word.part.letters & !token.reading.letters)
+        };
+        Places(tokens).iter().filter(|at| holds(&self.tokens[*at])).collect()
     }
 
     /// False if a query name or initial begins like none of these words.

@@ -12,13 +12,16 @@ use crate::search::{
         scripts::{Script, vietnamese, wade_giles},
         variants,
     },
-    score::person::Scorer,
+    score::{person::Scorer, split},
 };
 
 /// The end of a name is looked up if it has this many letters, or this many symbols in its phonetic key.
 const HALF_MIN: usize = 3;
 /// A shorter name has many common names one typo away. They are looked up only if there is no other name.
 const TYPO_ANCHOR_MIN: usize = 5;
+
+/// The beginning of a word is looked up if the word has this many letters, and each other one may be joined too.
+const JOINED_MIN: usize = 10;
 
 /// A key, and the mark that its words get.
 pub struct Lookup {
@@ -37,7 +40,8 @@ impl Lookup {
 /// All lookups of a query. `is_single`: the query has only one name to find a record by.
 pub fn lookups(scorer: &Scorer<'_>, is_single: bool) -> Vec<Lookup> {
     let (tokens, mut keys) = (&scorer.query.tokens, Keys(Vec::with_capacity(128)));
-
+    // Then no whole name may lead to the record, and it may lack the end of each.
+    let are_all_joined = effective(tokens).all(split::may_be_joined);
     for (at, token) in tokens.iter().enumerate() {
         let is_vietnamese = vietnamese::is_word_of(tokens, token);
         // Most variants and two-letter halves have long lists. Another name finds the record, unless it is too short to
@@ -54,6 +58,11 @@ pub fn lookups(scorer: &Scorer<'_>, is_single: bool) -> Vec<Lookup> {
         if token.role == Role::Name {
             keys.of_longer_forms(token, 1 << at);
             keys.of_halves(token, 1 << at, is_single, others_are_short);
+            if are_all_joined && !is_single && token.base.len() >= JOINED_MIN {
+                for (start, _) in splits(&token.base).filter(|(start, end)| start.len().min(end.len()) > HALF_MIN) {
+                    keys.add(Key::Letters(start), Mark::new(0, 1 << at) | Mark::HALF);
+                }
+            }
         }
         for (other_at, other) in tokens.iter().enumerate().filter(|(other_at, _)| *other_at != at) {
             keys.of_pair([token, other], 1 << at | 1 << other_at, other_at == at + 1);

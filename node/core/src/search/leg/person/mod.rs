@@ -102,9 +102,10 @@ pub fn search<'s>(session: &mut Session<'s>, scorer: &Scorer<'_>) -> Result<Vec<
             let weight = match known_weight {
                 Some(known) => known,
                 None => {
-                    let (asked, known) = (frequencies(session, &query.tokens)?, frequencies(session, &tokens)?);
+                    let words = score.split.as_deref().unwrap_or(&query.tokens);
+                    let (asked, known) = (frequencies(session, words)?, frequencies(session, &tokens)?);
                     let alerts = session.alerts_with(ALL_ALERTS)?;
-                    *known_weight.insert(NameWeight::new(&score, (&query.tokens, &asked), (&tokens, &known), alerts))
+                    *known_weight.insert(NameWeight::new(&score, (words, &asked), (&tokens, &known), alerts))
                 }
             };
             let Some(ruling) = weight.rule(&found, profile) else { continue };

@@ -16,10 +16,10 @@ use crate::search::{
     normalise::name::TOKENS_MAX,
     score::{
         assign::{Pairings, Places},
-        booking::joined_and_cut,
         bound::Bound,
         person::Scorer,
         spacing::with_attached_letters,
+        split,
     },
 };
 
@@ -150,46 +150,88 @@ impl<'a, 's: 'a> Scan<'a, 's> {
             self.words.filter_all(&mut words);
             for row in block.iter().map(|offset| rows.at(*offset)) {
                 let marks = row.words.iter().map(|word| self.words.marks.get(*word));
-                if dated == Dated::Exact || self.plan.filter.may_match_several(marks) {
-                    self.consider(row, dated);
-                }
+                let may_match = dated == Dated::Exact || self.plan.filter.may_match_several(marks);
+                let written = may_match.then(|| self.as_written(row, dated)).flatten();
+                let booked = self.as_booked(row, dated);
+                self.survivors.extend(match (written, booked) {
+                    (Some(one), Some(other)) => {
+                        Some(Survivor { unrelated: Places(one.unrelated.0 & other.unrelated.0), ..one })
+                    }
+                    (one, other) => one.or(other),
+                });
             }
         }
     }
 
+    /// The row, if the query may be its words run together or cut.
+    #[inline(always)]
+    fn as_booked(&mut self, row: Row<'s>, dated: Dated) -> Option<Survivor<'s>> {
+        let tokens = match dated {
+            Dated::Exact => self.plan.filter.splittable,
+            Dated::Near => self.plan.filter.joined,
+            Dated::Any(_) => 0,
+        };
+        let is_related = |word: &&u32| {
+            let mark = self.words.marks.get(**word);
+            mark.matches() | mark.parts() & tokens != 0
+        };
+        let may_match = tokens != 0 && (dated == Dated::Exact || row.words.iter().filter(is_related).count() > 1);
+        may_match.then(|| self.with_pieces(row, dated, tokens))?
+    }
+
+    /// `tokens` may be split.
     #[inline(never)]
-    fn consider(&mut self, row: Row<'s>, dated: Dated) {
+    fn with_pieces(&mut self, row: Row<'s>, dated: Dated, tokens: u32) -> Option<Survivor<'s>> {
+        let (segment, words) = (self.segment, &mut self.words);
+        let features = row.words.iter().map(|word| &segment.features[*word as usize]);
+        let may_be_cut = dated == Dated::Exact && self.plan.filter.has_first_letters(features);
+        if !may_be_cut && !row.words.iter().any(|word| words.is_piece(*word, tokens)) {
+            return None;
+        }
+        // Only compared marks are the same in every segment.
+        let marks = ByWord::from_iter(row.words.iter().map(|word| words.compared(*word)));
+        let open = marks.iter().filter(|it| it.is(Mark::SAME)).fold(tokens, |open, it| open & !it.matches());
+        let pieces = Places::from_iter((0..marks.len()).filter(|at| words.is_piece(row.words[*at], open)));
+        let others = Places::from_iter((0..marks.len()).filter(|at| !pieces.has(*at) && marks[*at].matches() == 0));
+        let related = marks.len() - others.len();
+        if dated == Dated::Exact {
+            let name = || ByWord::from_iter(row.words.iter().map(|word| &segment.words[*word as usize].token));
+            let is_cut = may_be_cut && (!pieces.is_empty() || split::may_be_cut(&self.scorer.query.tokens, &name()));
+            let is_enough = is_cut || !pieces.is_empty() && related > 1;
+            return is_enough.then_some(Survivor { row, dated, unrelated: Places::default(), distance: 1 });
+        }
+        let unrelated = Places::from_iter(others.iter().filter(|at| marks[*at].is(Mark::REQUIRED)));
+        // The rest of a word with one piece conflicts with an unrelated word.
+        let needed = if pieces.len() == 1 && !unrelated.is_empty() { 3 } else { 2 };
+        let is_enough = !pieces.is_empty() && related >= needed && marks.iter().copied().any(leads_to_rows);
+        is_enough.then_some(Survivor { row, dated, unrelated, distance: 11 + 4 * unrelated.len() as u32 })
+    }
+
+    #[inline(never)]
+    fn as_written(&mut self, row: Row<'s>, dated: Dated) -> Option<Survivor<'s>> {
         let (filter, length) = (&self.plan.filter, row.words.len());
         let features = |at: usize| &self.segment.features[row.words[at] as usize];
         if dated == Dated::Exact && filter.may_be_a_letter_off((0..length).map(features)) {
-            return self.survivors.push(Survivor { row, dated, unrelated: Places::default(), distance: 0 });
+            return Some(Survivor { row, dated, unrelated: Places::default(), distance: 0 });
         }
         let marks = &mut [Mark::default(); TOKENS_MAX][..length];
         marks.iter_mut().zip(row.words).for_each(|(mark, word)| *mark = self.words.marks.get(*word));
         if dated == Dated::Exact && marks.iter().any(|mark| mark.is(Mark::CLOSE)) {
             let name = ByWord::from_iter(row.words.iter().map(|word| self.segment.words[*word as usize].token.clone()));
             if with_attached_letters(&self.scorer.query.tokens, &name).is_some() {
-                return self.survivors.push(Survivor { row, dated, unrelated: Places::default(), distance: 1 });
-            }
-        }
-        if dated == Dated::Exact && filter.has_first_letters((0..length).map(features)) {
-            let name = ByWord::from_iter(row.words.iter().map(|word| &self.segment.words[*word as usize].token));
-            if joined_and_cut(&self.scorer.query.tokens, &name).is_some() {
-                return self.survivors.push(Survivor { row, dated, unrelated: Places::default(), distance: 1 });
+                return Some(Survivor { row, dated, unrelated: Places::default(), distance: 1 });
             }
         }
         let overlap = filter.overlap(marks);
         if !is_enough(overlap, dated) {
-            return;
+            return None;
         }
 
         if overlap.compounds != 0 {
             // Most of these rows rest on a compound that the features alone rule out.
             let mut possible = Pairings::new();
             filter.compounds(features, marks, &mut possible);
-            if self.narrowed(dated, &mut ByWord::from_slice(marks), &possible).is_none() {
-                return;
-            }
+            self.narrowed(dated, &mut ByWord::from_slice(marks), &possible)?;
         }
         marks.iter_mut().zip(row.words).for_each(|(mark, word)| *mark = self.words.compared(*word));
         let mut pairings = Pairings::new();
@@ -202,7 +244,7 @@ impl<'a, 's: 'a> Scan<'a, 's> {
             pairings = self.words.compounds(row.words, marks).into();
             survivor = self.bounded(row, dated, marks, &mut pairings);
         }
-        self.survivors.extend(survivor);
+        survivor
     }
 
     /// Narrows the parts of `marks` to these compounds. Returns the overlap if it is still enough.
@@ -226,6 +268,7 @@ impl<'a, 's: 'a> Scan<'a, 's> {
         let (filter, Overlap { missing, conflicts, .. }) = (&self.plan.filter, self.narrowed(dated, marks, pairings)?);
         let bound = Bound {
             points: if dated == Dated::Exact { self.plan.points_if_exact } else { self.plan.points },
+            has_exact_date: dated == Dated::Exact,
             query: Places(filter.required),
             record: (0..marks.len()).filter(|at| marks[*at].is(Mark::REQUIRED)).collect(),
             profile: self.scorer.profile,

@@ -14,6 +14,7 @@ use crate::search::{
     score::{
         assign::{Pairing, Pairings, Places},
         person::Scorer,
+        split,
         token::{SAME_LETTERS, SAME_LOOSELY},
     },
 };
@@ -32,6 +33,8 @@ pub struct Words<'a> {
     pub marks: Marks,
     /// For each word that matches, its query tokens and points.
     singles: HashMap<u32, SmallVec<[(Places, u32); 2]>>,
+    /// For each word that was tried, the query tokens that it may be a piece of.
+    pieces: HashMap<u32, u32>,
     compounds: HashMap<CompoundKey, Box<[Pairing]>>,
 }
 
@@ -45,7 +48,15 @@ impl<'a> Words<'a> {
                 marks.add_keyed(word, lookup.mark);
             }
         }
-        Self { segment, plan, scorer, marks, singles: HashMap::default(), compounds: HashMap::default() }
+        Self {
+            segment,
+            plan,
+            scorer,
+            marks,
+            singles: HashMap::default(),
+            pieces: HashMap::default(),
+            compounds: HashMap::default(),
+        }
     }
 
     /// Lets the filter see all these words. Uses `words` as scratch space.
@@ -95,6 +106,18 @@ impl<'a> Words<'a> {
         mark = mark.with(matches & mark.matches(), parts) | Mark::COMPARED;
         self.marks.set(word, mark);
         mark
+    }
+
+    /// True if one of these query tokens may be the word and others, run together.
+    pub fn is_piece(&mut self, word: u32, tokens: u32) -> bool {
+        let tokens = tokens & self.marks.get(word).parts();
+        let (filter, features) = (&self.plan.filter, &self.segment.features[word as usize]);
+        let holders = || {
+            let (token, query) = (&self.segment.words[word as usize].token, &self.scorer.query.tokens);
+            let longer = filter.may_hold(filter.splittable, features).iter();
+            Places::from_iter(longer.filter(|at| split::has_piece(&query[*at], token))).0
+        };
+        !filter.may_hold(tokens, features).is_empty() && *self.pieces.entry(word).or_insert_with(holders) & tokens != 0
     }
 
     /// Appends the pairings of single words of a name, once they are compared.

@@ -1,6 +1,10 @@
 //! Turns a person query into sub-queries.
 
-use alert_base::{doubts, mangled, readings::is_placeholder_date};
+use alert_base::{
+    doubts::{self, Doubt, Field},
+    mangled,
+    readings::is_placeholder_date,
+};
 
 use super::Parser;
 use crate::{
@@ -79,9 +83,6 @@ impl Parser {
                 with_coincidences: person.with_coincidences,
                 notes: Vec::new(),
             };
-            if names.iter().any(|name| name.contains("__") || name.ends_with('_')) {
-                self.parsed.gaps.push(Gap::unless_found("give whole names, because _ is not a wildcard"));
-            }
             if person.names_may_be_cut && !is_dated {
                 self.parsed.gaps.push(Gap::unless_found("give one whole name, or the full date of birth"));
             }
@@ -93,7 +94,7 @@ impl Parser {
             if !plain.birth_date.is_known() {
                 self.add_company_names(&plain, &names);
             }
-            if person.birth_date.is_some_and(|date| is_placeholder_date(date.year, date.month, date.day)) {
+            if person.birth_date.is_some_and(|date| doubts::may_be_default_date(&date, self.today)) {
                 self.warn(
                     &format!("{PATH}.birth_date"),
                     "UNUSUAL",
@@ -106,11 +107,9 @@ impl Parser {
                 self.parsed.gaps.push(Gap::unless_found("give dates and numbers in their own fields, not in the name"));
                 self.parsed.has_guessed_name |= self.add_reading(&plain, &text) > 0;
             }
-            if names.iter().any(|name| doubts::is_damaged(name)) {
-                self.parsed.gaps.push(Gap::unless_found("correct the name's damaged characters"));
-            } else if !names.iter().all(|name| doubts::is_name(name)) || !doubts::identifies(&names.join(" ")) {
-                self.parsed.gaps.push(Gap::unless_found("give the name itself, without a placeholder or a number"));
-            }
+            let doubt = names.iter().find_map(|name| doubts::of(Field::Name, name));
+            let doubt = doubt.or((!doubts::identifies(&names.join(" "))).then_some(Doubt::Placeholder));
+            self.parsed.gaps.extend(doubt.map(|it| Gap::unless_found(it.advice())));
         }
     }
 

@@ -1,6 +1,9 @@
 //! Adds the further readings of a query's names and numbers, and a gap for text that stands for no value.
 
-use alert_base::{doubts, readings};
+use alert_base::{
+    doubts::{self, Doubt, Field},
+    readings,
+};
 
 use super::Parser;
 use crate::{
@@ -8,7 +11,6 @@ use crate::{
     search::{
         normalise::{
             date::Date,
-            number::VIN_CHARS,
             parts::{self, PARTS_MAX},
             text, variants,
         },
@@ -37,12 +39,17 @@ impl Parser {
         if parts.len() > PARTS_MAX {
             self.parsed.gaps.push(Gap::always("give fewer numbers in one field"));
         }
-        // Some VINs have a row of X.
-        if readings::is_placeholder_number(text) || doubts::is_masked(text) && whole.number.len() != VIN_CHARS {
-            self.parsed.gaps.push(Gap::unless_found("give the number itself, not a placeholder"));
-        } else if doubts::is_damaged(text) {
-            self.parsed.gaps.push(Gap::unless_found("correct the number's damaged characters"));
-        }
+        let is_registered = whole.leg == Leg::Vehicle || whole.leg == Leg::Person && !whole.kinds.is_empty();
+        let field = match whole.leg {
+            Leg::Document => Field::Document(Some(&*whole.document_type).filter(|kind| !kind.is_empty())),
+            _ if is_registered => Field::Registered,
+            _ => Field::Mark,
+        };
+        self.parsed.gaps.extend(doubts::of(field, text).map(|doubt| match doubt {
+            // An alert with the same placeholder says nothing about the document.
+            Doubt::Placeholder if whole.leg == Leg::Document => Gap::always(doubt.advice()),
+            _ => Gap::unless_found(doubt.advice()),
+        }));
         let parts = Vec::from_iter(parts.into_iter().take(PARTS_MAX).map(|part| whole.for_part(part)));
         self.parsed.numbers.push(whole);
         self.parsed.numbers.extend(parts);
@@ -56,9 +63,6 @@ impl Parser {
         others.extend(without_titles(&words, plain.birth_date));
         if others.len() > NAMES_MAX || words.len() > QUERY_TOKENS_MAX {
             self.parsed.gaps.push(Gap::always("give fewer names in one query"));
-        }
-        if texts.iter().copied().chain(words.iter().map(String::as_str)).any(readings::is_placeholder_name) {
-            self.parsed.gaps.push(Gap::unless_found("give the name itself, not a placeholder"));
         }
         self.parsed.has_guessed_name |= self.add_person(plain.clone(), texts) > 1;
         for (at, name) in others.iter().enumerate().take(NAMES_MAX) {

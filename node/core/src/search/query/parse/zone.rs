@@ -1,6 +1,9 @@
 //! Turns an MRZ into document and person sub-queries.
 
-use super::Parser;
+use super::{
+    Parser,
+    internal_passport::{self, InternalPassport},
+};
 use crate::{
     limits::QUERY_TEXT_BYTES_MAX,
     pb,
@@ -49,6 +52,15 @@ impl Parser {
             self.parsed.gaps.push(Gap::always("check the MRZ, or search by its name and its document number"));
         }
         let (is_repaired, before) = (other.is_some() || !best.notes.is_empty(), self.parsed.persons.len());
+        if let Some(InternalPassport { name, number }) = internal_passport::read(&query.mrz) {
+            if number.is_none() {
+                self.parsed.gaps.push(Gap::always("check the MRZ, or search by its name and its document number"));
+            }
+            let (primary, secondary) = (name.split_whitespace().map(str::to_owned).collect(), Vec::new());
+            let zone = Mrz { document_number: number.unwrap_or_default(), primary, secondary, ..best.clone() };
+            self.zone_numbers(&zone, &notes);
+            self.zone_person(&zone, query.mrz_with_coincidences, &notes);
+        }
         for zone in [best].into_iter().chain(other) {
             self.zone_numbers(&zone, &notes);
             self.zone_person(&zone, query.mrz_with_coincidences, &notes);

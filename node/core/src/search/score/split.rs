@@ -1,0 +1,195 @@
+//! Splits the words of a query that are run together, by the words of one stored name.
+//!
+//! Booking systems drop the spaces, and a passport often has more names than an alert. So OLUWASEUNBABATUNDE is read as
+//! OLUWASEUN BABATUNDE beside a record with BABATUNDE. The scorer then compares the result as any other name.
+
+use std::{borrow::Borrow, cmp::Reverse, ops::Range};
+
+use smallvec::{SmallVec, smallvec};
+
+use super::{assign::Places, token};
+use crate::search::normalise::{
+    name::{Role, TOKENS_MAX, Token},
+    scripts::Script,
+};
+
+/// A shorter word is split only beside the exact date of birth.
+const JOINED_LETTERS_MIN: usize = 7;
+/// A shorter rest is an ending or a typo, and a shorter word occurs in others by chance.
+const PIECE_LETTERS_MIN: usize = 3;
+/// A shorter name has not been cut to the length of a field.
+const CUT_LETTERS_MIN: usize = 10;
+/// What the loss, addition or change of a letter costs.
+const VOWEL_COST: usize = 1;
+const CONSONANT_COST: usize = 3;
+
+/// A query's name with more words.
+pub struct Split {
+    pub tokens: Vec<Token>,
+    /// A word that is a name by itself was split for one stored word, as CHRISTINA is for TINA.
+    pub is_doubtful: bool,
+}
+
+/// True for a word that may be several.
+pub fn may_split(word: &Token) -> bool {
+    word.role == Role::Name
+        && word.script == Script::Latin
+        && word.base.is_ascii()
+        && word.base.len() > PIECE_LETTERS_MIN
+}
+
+/// True if it is also long, and no known name.
+pub fn may_be_joined(word: &Token) -> bool {
+    may_split(word) && word.base.len() >= JOINED_LETTERS_MIN && word.variant_groups().is_empty()
+}
+
+/// True if the stored `word` may be one of several in `whole`.
+pub fn has_piece(whole: &Token, word: &Token) -> bool {
+    occurrence(word, &whole.base).is_some_and(|it| it.range.len() < whole.base.len())
+}
+
+/// True if a word of `query` may be the beginning of one of `record`, cut to the length of a field.
+pub fn may_be_cut(query: &[Token], record: &[impl Borrow<Token>]) -> bool {
+    let begins = |start: &Token, word: &Token| word.expanded().len() > start.base.len() && token::begins(start, word);
+    query.iter().map(|word| word.base.len()).sum::<usize>() >= CUT_LETTERS_MIN
+        && query.iter().any(|start| start.role != Role::Initial && record.iter().any(|it| begins(start, it.borrow())))
+}
+
+/// Some letters of one query word.
+struct Piece {
+    word: usize,
+    range: Range<usize>,
+    is_stored: bool,
+}
+
+/// `None` if no word of `query` holds one of `record` and more.
+pub fn split(query: &[Token], record: &[Token]) -> Option<Split> {
+    let has = |name: &[Token], word: &Token| name.iter().any(|it| it.base == word.base);
+    let mut free: Places = (0..record.len()).filter(|at| !record[*at].is_mask() && !has(query, &record[*at])).collect();
+    let open = query.iter().enumerate().filter(|(_, word)| may_split(word) && !has(record, word));
+    let mut pieces: SmallVec<[Piece; 8]> =
+        open.map(|(word, it)| Piece { word, range: 0..it.base.len(), is_stored: false }).collect();
+    let letters = |piece: &Piece| &query[piece.word].base[piece.range.clone()];
+
+    // The longest and closest occurrence goes first, so that ALI is not taken out of KHALID.
+    loop {
+        let rests = pieces.iter().enumerate().filter(|(_, piece)| !piece.is_stored);
+        let found = rests.flat_map(|(at, piece)| {
+            free.iter().filter_map(move |word| Some((occurrence(&record[word], letters(piece))?, at, word)))
+        });
+        let best = found.min_by_key(|(it, ..)| (Reverse(it.range.len().saturating_sub(it.cost)), it.cost));
+        let Some((Occurrence { range, .. }, at, word)) = best else { break };
+        free = free.without(Places::one(word));
+        let Piece { word, range: outer, .. } = pieces.remove(at);
+        let (start, end) = (outer.start + range.start, outer.start + range.end);
+        let parts = [(outer.start..start, false), (start..end, true), (end..outer.end, false)];
+        let parts = parts.into_iter().filter(|it| !it.0.is_empty());
+        pieces.insert_many(at, parts.map(|(range, is_stored)| Piece { word, range, is_stored }));
+    }
+
+    let (mut tokens, mut is_doubtful) = (Vec::new(), false);
+    for (at, word) in query.iter().enumerate() {
+        let own = || pieces.iter().filter(|piece| piece.word == at);
+        let is_own_word = |rest: &Piece| {
+            rest.range.len() >= PIECE_LETTERS_MIN || free.of(record).any(|it| it.base.starts_with(letters(rest)))
+        };
+        let stored = own().filter(|it| it.is_stored).count();
+        if stored > 1 || stored == 1 && own().any(|it| !it.is_stored && is_own_word(it)) {
+            is_doubtful |= stored == 1 && !may_be_joined(word);
+            tokens.extend(own().map(|piece| Token::new(letters(piece))));
+        } else {
+            tokens.push(word.clone());
+        }
+    }
+    (query.len() + 1..=TOKENS_MAX).contains(&tokens.len()).then_some(Split { tokens, is_doubtful })
+}
+
+struct Occurrence {
+    range: Range<usize>,
+    cost: usize,
+}
+
+/// Where `text` has `word`. Within other letters, short words and other spellings occur by chance, so they count only at
+/// an end.
+fn occurrence(word: &Token, text: &str) -> Option<Occurrence> {
+    let exact = |letters: &str| {
+        let at_end = text.strip_suffix(letters).map(str::len).or(text.starts_with(letters).then_some(0));
+        let start = match letters.len() {
+            0 | 1 => None,
+            length if length < PIECE_LETTERS_MIN || word.role != Role::Name => at_end,
+            _ => at_end.or_else(|| text.find(letters)),
+        };
+        start.map(|start| Occurrence { range: start..start + letters.len(), cost: 0 })
+    };
+    let cost_max = match word.base.len() {
+        _ if word.role != Role::Name => 0,
+        ..4 => 0,
+        length if word.script.is_voiceless() => length + 1,
+        4 => VOWEL_COST,
+        5 => CONSONANT_COST,
+        6 | 7 => CONSONANT_COST + VOWEL_COST,
+        _ => 2 * CONSONANT_COST,
+    };
+    exact(word.expanded())
+        .or_else(|| exact(&word.base))
+        .or_else(|| closest(word.base.as_bytes(), text.as_bytes(), cost_max))
+}
+
+fn is_vowel(letter: u8) -> bool {
+    matches!(letter, b'A' | b'E' | b'I' | b'O' | b'U' | b'Y' | b'W' | b'H')
+}
+
+/// The cost of dropping a letter.
+fn cost_of(letters: &[u8], at: usize) -> usize {
+    if is_vowel(letters[at]) || at > 0 && letters[at - 1] == letters[at] { VOWEL_COST } else { CONSONANT_COST }
+}
+
+/// The beginning or end of `text` with the least weighted edit distance from `word` (Sellers' algorithm).
+fn closest(word: &[u8], text: &[u8], cost_max: usize) -> Option<Occurrence> {
+    let set = |letters: &[u8]| letters.iter().filter(|it| !is_vowel(**it)).fold(0_u32, |all, it| all | 1 << (it % 32));
+    if cost_max == 0 || (set(word) & !set(text)).count_ones() as usize * CONSONANT_COST > cost_max {
+        return None;
+    }
+    // For each end in `text`: the cost of the word's letters so far, and their start.
+    let mut row: SmallVec<[(usize, usize); 32]> = smallvec![];
+    row.extend((0..=text.len()).map(|end| (0, end)));
+    for (at, letter) in word.iter().copied().enumerate() {
+        let (lost, mut diagonal) = (cost_of(word, at), row[0]);
+        row[0].0 += lost;
+        for (end, other) in text.iter().copied().enumerate() {
+            let changed = match () {
+                () if letter == other => 0,
+                () if is_vowel(letter) && is_vowel(other) => VOWEL_COST,
+                () => CONSONANT_COST,
+            };
+            let steps = [(diagonal, changed), (row[end + 1], lost), (row[end], cost_of(text, end))];
+            let [first, second, third] = steps.map(|((cost, start), more)| (cost + more, start));
+            diagonal = std::mem::replace(&mut row[end + 1], first.min(second).min(third));
+        }
+    }
+    let is_at_end = |start: usize, end: usize| start < end && (start == 0 || end == text.len());
+    let ends = row.into_iter().enumerate().filter(|(end, (cost, start))| *cost <= cost_max && is_at_end(*start, *end));
+    let (end, (cost, start)) = ends.min_by_key(|(end, (cost, _))| (*cost, Reverse(*end)))?;
+    Some(Occurrence { range: start..end, cost })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::search::{normalise::name::tokens, score::name::text};
+
+    #[test]
+    fn a_word_is_split_around_the_stored_words_and_their_spellings() {
+        for (query, record, expected) in [
+            ("ORLEND/OLUWASEUNBABATUNDE", "Babatunde Orlend", "ORLEND OLUWASEUN BABATUNDE"),
+            ("ORLEND/PIMKHALEDALI", "Ali Khalid Orlend", "ORLEND PIM KHALED ALI"),
+            ("DELAORLEND/JUERGENMATTH", "Jürgen Matthäus de la Orlend", "DE LA ORLEND JUERGEN MATTH"),
+            ("ORLEND/MUHAMMADTARIQ", "محمد أورلند", "ORLEND MUHAMMAD TARIQ"),
+            ("JOHNNY ORLEND", "John Orlend", ""),
+            ("PIM HARNWICK", "Maud Orlend", ""),
+        ] {
+            let found = split(&tokens([query]), &tokens([record])).map(|it| text(&it.tokens));
+            assert_eq!(found.unwrap_or_default(), expected, "{query}");
+        }
+    }
+}
