@@ -105,6 +105,8 @@ impl RaftNode {
         {
             let mut findings = self.0.delivery.0.lock();
             (findings.silent_term, findings.resigned_at) = (Some(self.metrics().current_term), Some(Instant::now()));
+            // A member that was not yet found starved would look like a better leader than the successor.
+            findings.blocked.extend(self.view().membership().nodes().map(|it| *it.0).filter(|id| *id != self.id()));
         }
         timeout(self.options().timings.no_progress, self.view().successor_of(self.id())).await.ok()
     }
