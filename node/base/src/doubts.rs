@@ -25,7 +25,7 @@ const PASSPORT_CHARACTERS_MAX: usize = 11;
 const NAMED_NUMBER_CHARACTERS: [usize; 2] = [16, 18];
 const VIN_CHARACTERS: usize = 17;
 /// The punctuation that people write between the parts of a name or a number.
-const SEPARATORS: &str = "-‐‑‒–—−.,:;/\\|&+@#!<'`´’‘\"“”„«»()[]（）［］·‧・･、。，،؛־׳״་°№＝゠";
+const SEPARATORS: &str = "-‐‑‒–—−.,:;/\\|&+@#!<'`´’‘\"“”„«»()[]（）［］·‧・･、。，،؛־׳״་°№＝゠፡፣®™";
 
 /// What a value is meant to be.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -81,7 +81,7 @@ pub fn of(field: Field<'_>, text: &str) -> Option<Doubt> {
             || text.contains(|it| is_symbol(it) && it != '_') || text.contains("__") || text.ends_with('_');
         return [
             (placeholders::is_in_name(text), Doubt::Placeholder),
-            (!is_plain && has_symbol(), Doubt::Damaged),
+            (!is_plain && has_symbol() || has_row_of_x(text, 3), Doubt::Damaged),
             (has_number(text), Doubt::NoName),
         ]
         .into_iter()
@@ -90,7 +90,6 @@ pub fn of(field: Field<'_>, text: &str) -> Option<Doubt> {
     // A VIN is often stamped between two asterisks, and some have a row of X.
     let is_vin = text.matches(char::is_alphanumeric).count() == VIN_CHARACTERS;
     let text = if is_vin { text.trim_matches(['*', ' ']) } else { text };
-    let has_row_of_x = text.as_bytes().windows(4).any(|run| run.eq_ignore_ascii_case(b"XXXX"));
     let has_row_of_marks = || ["...", "---", "###"].iter().any(|row| text.contains(row));
     let has_shape = match field {
         Field::Document(kind) => is_document_number(text, kind),
@@ -99,11 +98,15 @@ pub fn of(field: Field<'_>, text: &str) -> Option<Doubt> {
     };
     if is_placeholder_number(text) {
         Some(Doubt::Placeholder)
-    } else if has_row_of_x && !is_vin || !is_plain && (text.contains(is_symbol) || has_row_of_marks()) {
+    } else if has_row_of_x(text, 4) && !is_vin || !is_plain && (text.contains(is_symbol) || has_row_of_marks()) {
         Some(Doubt::Masked)
     } else {
         (!has_shape).then_some(Doubt::NoNumber)
     }
+}
+
+fn has_row_of_x(text: &str, length: usize) -> bool {
+    text.as_bytes().windows(length).any(|run| run.iter().all(|it| it.eq_ignore_ascii_case(&b'X')))
 }
 
 /// True for a character that no name or number has. A wrong code page turns letters into such ones: "Wa³êsa".
@@ -173,7 +176,8 @@ pub fn is_birth_date(date: &pb::PartialDate, today: CivilDate) -> bool {
 /// True for a date that a program may have filled in: the zero of its calendar in any time zone, or a recent day.
 pub fn may_be_default_date(&pb::PartialDate { year, month, day }: &pb::PartialDate, today: CivilDate) -> bool {
     let full = year.zip(month).zip(day).map(|((year, month), day)| CivilDate { year, month, day });
-    let is_zero = full.is_some_and(|it| matches!((it.year, it.month, it.day), (1904 | 1970, 1, 1) | (1969, 12, 31)));
+    let is_zero = full
+        .is_some_and(|it| matches!((it.year, it.month, it.day), (1904 | 1970 | 1980 | 2000, 1, 1) | (1969, 12, 31)));
     let times = full.filter(|it| it.year + 1 >= today.year).and_then(|it| midnight_ms(it).zip(midnight_ms(today)));
     is_placeholder_date(year, month, day) || is_zero || times.is_some_and(|(then, now)| then.abs_diff(now) <= RECENT_MS)
 }
@@ -184,7 +188,7 @@ mod tests {
 
     #[test]
     fn real_values_are_usable() {
-        let names = "Pim O'Orlend|G4S Keldra|MATÚŠ ORLEND|Лі Віктор|王小明|Orlend & Sons|Baby Orlend|Nan Orlend|Rene\u{301}e \
+        let names = "Pim O'Orlend|G4S Keldra|MATÚŠ ORLEND|Лі Віктор|王小明|Orlend & Sons|Baby Orlend|Nan Orlend|Pim Null|Na Na|አበበ፡በቀለ|Orvex®|Rene\u{301}e \
             Orlend|ชัยวัฒน์ ใจดี|शर्मा प्रिया|محمد\u{200c}علي|Gal·la Mª Orlend|PIM_ORLEND|山田・タロウ";
         for name in names.split('|') {
             assert!(of(Name, name).is_none() && identifies(name), "{name}");
@@ -206,12 +210,12 @@ mod tests {
                 "Orlend to be advised|ORLEND/NO NAME|XXX Orlend|TBA1|undefined|Pim null|Unbekannt|不明",
             ),
             (Name, Placeholder, "[object Object]|NaN|Nom inconnu"),
-            (Name, Damaged, "Ãëåá|Wa³êsa|£ukasz|M?ller|{{surname}}|ORL__D|Orlend©"),
+            (Name, Damaged, "Ãëåá|Wa³êsa|£ukasz|M?ller|{{surname}}|ORL__D|Orlend©|Pim Orlxxxx|рЕФТПЧ|ÕÅ"),
             (Name, NoName, "Orlend 2|PAX01"),
             (Document(None), Masked, "•••••8273|QK77●●●5|QK7_0415|....8273|77XXXX15|QK77~0415"),
             (Document(None), NoNumber, "see page 2|LOST|PASSPORT7730415"),
             (Registered, NoNumber, "OBSCURED"),
-            (Mark, Placeholder, "NOREAD|undefined|000000|n/a"),
+            (Mark, Placeholder, "NOREAD|undefined|000000|n/a|TBA1|NO READ 1"),
         ] {
             texts.split('|').for_each(|text| assert_eq!(of(field, text), Some(doubt), "{text}"));
         }

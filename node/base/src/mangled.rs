@@ -64,8 +64,12 @@ fn is_plain_word(decoded: &str) -> bool {
 }
 
 /// True for a word of another script that was read as Latin-1, such as "Ãëåá" for "Глеб". The script is not known.
+/// Also for KOI8 that was read as Windows-1251, which inverts the case: "рЕФТПЧ" for "Петров".
 pub fn is_misread_script(text: &str) -> bool {
-    text.split(' ').any(|word| word.chars().count() > 2 && word.chars().all(|it| ('\u{a1}'..='ÿ').contains(&it)))
+    let is_latin_1 = |word: &str| word.chars().count() > 1 && word.chars().all(|it| ('\u{a1}'..='ÿ').contains(&it));
+    let is_inverted = |rest: &str| rest.chars().count() > 2 && rest.chars().all(|it| ('А'..='Я').contains(&it));
+    text.split(' ')
+        .any(|word| is_latin_1(word) || word.strip_prefix(|it| ('а'..='я').contains(&it)).is_some_and(is_inverted))
 }
 
 fn windows_1252(character: char) -> Option<u8> {

@@ -3,8 +3,22 @@
 /// These introduce a name of the subject anywhere in a remark.
 const LABELS: [&str; 5] = ["original script", "in arabic", "under name", "under the name", "under the name of"];
 /// Within a sentence, these often follow the name of somebody else. So they count only at its start.
-const OPENING_LABELS: [&str; 7] =
-    ["aka", "a.k.a", "f.k.a", "also known as", "formerly known as", "previous name", "previous name(s"];
+const OPENING_LABELS: [&str; 14] = [
+    "aka",
+    "a.k.a",
+    "f.k.a",
+    "also known as",
+    "formerly known as",
+    "previously known as",
+    "previously listed as",
+    "previous name",
+    "previous name(s",
+    "former name",
+    "birth name",
+    "maiden name",
+    "nom de guerre",
+    "also spelt",
+];
 const LABEL_WORDS_MAX: usize = 4;
 const NAME_WORDS_MAX: usize = 10;
 const PARTICLES: [&str; 12] = ["al", "el", "ul", "bin", "ben", "ibn", "de", "da", "van", "von", "der", "of"];

@@ -13,7 +13,7 @@ const PLACEHOLDERS: &str = "TBA TBC TBD TBN TOBEADVISED TOBECONFIRMED TOFOLLOW D
     SCONOSCIUTA NIEZNANY NIEZNANA NIEZNANE NEZNÁMÝ NEZNAMY NEPOZNATO ISMERETLEN NECUNOSCUT UKJENT UKENDT OKÄND TUNTEMATON \
     BILINMIYOR BİLİNMİYOR ΆΓΝΩΣΤΟΣ ΑΓΝΩΣΤΟΣ НЕИЗВЕСТНО НЕИЗВЕСТЕН НЕИЗВЕСТНЫЙ НЕВІДОМО مجهول غيرمعروف 不明 不详 不詳 未知 미상";
 /// No number either, but real names too, unless the person has no other.
-const UNLIKELY_NAMES: &str = "PAX GUEST CHILD BABY CREW DRIVER NAME SURNAME FORENAME VORNAME NACHNAME NONE NIL NAN NA NN \
+const UNLIKELY_NAMES: &str = "PAX GUEST CHILD BABY CREW DRIVER NAME SURNAME FORENAME VORNAME NACHNAME NONE NIL NAN NN \
     TEST DUMMY BLANK EMPTY MISSING PENDING ERROR INVALID DEFAULT STRING TRUE FALSE";
 /// As in TO BE ADVISED.
 const WORDS_MAX: usize = 3;
@@ -38,14 +38,17 @@ pub fn is_placeholder(text: &str) -> bool {
 fn stands_in(text: &str, key: &str) -> bool {
     let is_ditto =
         key.is_empty() && text.contains(['"', '\'', '〃', '”', '“', '^', '*']) || text.eq_ignore_ascii_case("-do-");
-    is_ditto || matches!(text, "same" | "NaN") || is_listed(key)
+    // Null is a surname.
+    is_ditto || matches!(text, "same" | "NaN") || is_listed(key) && text != "Null"
 }
 
 /// True if the text stands in for a number.
 pub fn is_placeholder_number(text: &str) -> bool {
     let key = compact(text);
-    is_listed(&key)
+    // They may be counted: TBA1.
+    is_listed(key.strip_suffix(char::is_numeric).unwrap_or(&key))
         || is_unlikely_name(&key)
+        || key == "NA"
         || key.bytes().all(|byte| byte == b'0')
         || key.starts_with("XXX")
         || key.ends_with("XXXX")

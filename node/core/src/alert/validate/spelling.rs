@@ -23,8 +23,8 @@ fn is_unpredictable(identity: &pb::Identity, name: &pb::NameForm) -> bool {
     if letters().any(|it| it.is_ascii()) {
         return false;
     }
-    // Armenian, Tamil and Thai.
-    if letters().any(|it| matches!(it, '\u{530}'..='\u{58f}' | '\u{b80}'..='\u{bff}' | '\u{e00}'..='\u{e7f}')) {
+    // Armenian, Tamil, Thai and Burmese.
+    if letters().any(|it| matches!(it, '\u{530}'..='\u{58f}' | '\u{b80}'..='\u{bff}' | '\u{e00}'..='\u{e7f}' | '\u{1000}'..='\u{109f}')) {
         return true;
     }
     letters().any(|it| matches!(it, '\u{3400}'..='\u{9fff}'))

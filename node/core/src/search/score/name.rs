@@ -177,7 +177,7 @@ impl<'a> AskedName<'a> {
         let mut score = split.as_ref().and_then(|_| compare(may_be_cut));
         // The index does not look for a piece that is joined again with its neighbour.
         is_doubtful |= score.iter().flat_map(|it| &it.pairings).any(|it| it.query.len() > 1);
-        if score.as_ref().is_none_or(|it| it.points < spacing::A_LETTER_OFF)
+        if score.as_ref().is_none_or(|it| it.points <= spacing::A_LETTER_OFF)
             && split::may_be_cut(tokens, record)
             && let Some(cut) = compare(true).filter(|it| it.points >= spacing::A_LETTER_OFF)
         {

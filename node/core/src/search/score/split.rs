@@ -11,12 +11,15 @@ use super::{assign::Places, token};
 use crate::search::normalise::{
     name::{Role, TOKENS_MAX, Token},
     scripts::Script,
+    variants,
 };
 
 /// A shorter word is split only beside the exact date of birth.
 const JOINED_LETTERS_MIN: usize = 7;
 /// A shorter rest is an ending or a typo, and a shorter word occurs in others by chance.
 const PIECE_LETTERS_MIN: usize = 3;
+/// A shorter piece must be a known name.
+const NAME_LETTERS_MIN: usize = 4;
 /// A shorter name has not been cut to the length of a field.
 const CUT_LETTERS_MIN: usize = 10;
 /// What the loss, addition or change of a letter costs.
@@ -26,7 +29,7 @@ const CONSONANT_COST: usize = 3;
 /// A query's name with more words.
 pub struct Split {
     pub tokens: Vec<Token>,
-    /// A word that is a name by itself was split for one stored word, as CHRISTINA is for TINA.
+    /// A word holds one stored word, perhaps by chance: CHRISTINA holds TINA, and RICHARDSON holds RICHARD.
     pub is_doubtful: bool,
 }
 
@@ -43,9 +46,25 @@ pub fn may_be_joined(word: &Token) -> bool {
     may_split(word) && word.base.len() >= JOINED_LETTERS_MIN && word.variant_groups().is_empty()
 }
 
-/// True if the stored `word` may be one of several in `whole`.
-pub fn has_piece(whole: &Token, word: &Token) -> bool {
-    occurrence(word, &whole.base).is_some_and(|it| it.range.len() < whole.base.len())
+/// How a stored word lies in a longer one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Held {
+    /// It may be there by chance, as RICHARD is in RICHARDSON.
+    AmongLetters,
+    /// It and the rest may each be a name.
+    AmongNames,
+}
+
+/// `None` if the stored `word` is no piece of `whole`.
+pub fn held(whole: &Token, word: &Token) -> Option<Held> {
+    let (letters, Range { start, end }) = (&whole.base, occurrence(word, &whole.base)?.range);
+    let are_names = are_names([&letters[..start], &letters[start..end], &letters[end..]]);
+    (end - start < letters.len()).then_some(if are_names { Held::AmongNames } else { Held::AmongLetters })
+}
+
+fn are_names<'a>(pieces: impl IntoIterator<Item = &'a str>) -> bool {
+    let is_known = |it: &str| it.len() >= PIECE_LETTERS_MIN && !variants::groups(it).is_empty();
+    pieces.into_iter().all(|it| it.is_empty() || it.len() >= NAME_LETTERS_MIN || is_known(it))
 }
 
 /// True if a word of `query` may be the beginning of one of `record`, cut to the length of a field.
@@ -95,7 +114,7 @@ pub fn split(query: &[Token], record: &[Token]) -> Option<Split> {
         };
         let stored = own().filter(|it| it.is_stored).count();
         if stored > 1 || stored == 1 && own().any(|it| !it.is_stored && is_own_word(it)) {
-            is_doubtful |= stored == 1 && !may_be_joined(word);
+            is_doubtful |= stored == 1 && !(may_be_joined(word) && are_names(own().map(letters)));
             tokens.extend(own().map(|piece| Token::new(letters(piece))));
         } else {
             tokens.push(word.clone());
@@ -126,9 +145,9 @@ fn occurrence(word: &Token, text: &str) -> Option<Occurrence> {
         ..4 => 0,
         length if word.script.is_voiceless() => length + 1,
         4 => VOWEL_COST,
-        5 => CONSONANT_COST,
-        6 | 7 => CONSONANT_COST + VOWEL_COST,
-        _ => 2 * CONSONANT_COST,
+        5 => 2 * VOWEL_COST,
+        6 | 7 => CONSONANT_COST,
+        _ => CONSONANT_COST + VOWEL_COST,
     };
     exact(word.expanded())
         .or_else(|| exact(&word.base))
@@ -147,7 +166,16 @@ fn cost_of(letters: &[u8], at: usize) -> usize {
 /// The beginning or end of `text` with the least weighted edit distance from `word` (Sellers' algorithm).
 fn closest(word: &[u8], text: &[u8], cost_max: usize) -> Option<Occurrence> {
     let set = |letters: &[u8]| letters.iter().filter(|it| !is_vowel(**it)).fold(0_u32, |all, it| all | 1 << (it % 32));
-    if cost_max == 0 || (set(word) & !set(text)).count_ones() as usize * CONSONANT_COST > cost_max {
+    let is_consonant = |it: &&u8| !is_vowel(**it);
+    let shares_end = || {
+        word.iter().find(is_consonant) == text.iter().find(is_consonant)
+            || word.iter().rfind(is_consonant) == text.iter().rfind(is_consonant)
+    };
+    // Most end here.
+    if cost_max == 0
+        || !shares_end()
+        || (set(word) & !set(text)).count_ones() as usize > cost_max.min(CONSONANT_COST) / CONSONANT_COST
+    {
         return None;
     }
     // For each end in `text`: the cost of the word's letters so far, and their start.
@@ -162,9 +190,9 @@ fn closest(word: &[u8], text: &[u8], cost_max: usize) -> Option<Occurrence> {
                 () if is_vowel(letter) && is_vowel(other) => VOWEL_COST,
                 () => CONSONANT_COST,
             };
-            let steps = [(diagonal, changed), (row[end + 1], lost), (row[end], cost_of(text, end))];
-            let [first, second, third] = steps.map(|((cost, start), more)| (cost + more, start));
-            diagonal = std::mem::replace(&mut row[end + 1], first.min(second).min(third));
+            let plus = |(cost, start): (usize, usize), more| (cost + more, start);
+            let best = plus(diagonal, changed).min(plus(row[end + 1], lost)).min(plus(row[end], cost_of(text, end)));
+            diagonal = std::mem::replace(&mut row[end + 1], best);
         }
     }
     let is_at_end = |start: usize, end: usize| start < end && (start == 0 || end == text.len());

@@ -102,8 +102,19 @@ impl<'a> AskedToken<'a> {
             return *known;
         }
         let likeness = compare(self, record, may_be_cut, profile).or_else(|| self.as_spoken(record, profile));
+        let likeness = likeness.or_else(|| self.as_mistyped_in_full(record, profile));
         self.compared.borrow_mut().insert(record.original.clone(), likeness);
         likeness
+    }
+
+    /// A typo in the spelling of a passport's MRZ: MUELLERSCHOEM for MÜLLERSCHÖN.
+    fn as_mistyped_in_full(&self, record: &Token, profile: &pb::SearchProfile) -> Option<Likeness> {
+        let has_marks = |it: &Token| it.script == Script::Latin && it.expanded() != it.base;
+        let is_near = (has_marks(self.token) || has_marks(record))
+            && record.expanded().len() >= TWO_ERRORS_LETTERS_MIN
+            && distance::within_one(self.token.expanded(), record.expanded());
+        is_near
+            .then(|| Likeness { points: FULL.saturating_sub(profile.typing_error_points), how: explain::TYPING_ERROR })
     }
 
     /// How the two agree where one is in our letters, and the other is read as it is spoken.

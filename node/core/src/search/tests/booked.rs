@@ -61,15 +61,19 @@ fn generated_names_are_found_wherever_a_booking_cuts_them() {
 
 #[test]
 fn a_name_that_is_run_together_is_found_beside_a_second_difference() {
-    let (mut store, born) = (Store::new(), Some(date(1975, 8, 19)));
-    for (number, (stored, asked, needs_date)) in (1..).zip([
+    let born = Some(date(1975, 8, 19));
+    for (stored, asked, needs_date) in [
         ("Babatunde Oyewarun", "OYEWARUN/OLUWASEUNBABATUNDE", false),
         ("Lorenzo Quintarelle", "QUINTARELLEDORIA/LORENZOMARIA", false),
         ("Mohammed Tarnwick", "TARNWICK/TARIQMUHAMMAD", false),
         ("Ali Hassan Omar Khalid Yusuf Wexlowe", "WEXLOWE/ALIHASSANOMARKHALIDYUSUF", false),
+        ("Aurelio Stenmarrow", "STENMARROW/AMR", true),
+        ("Aurelio Harnwick", "HARNWICKAUR", true),
+        ("Aurelio Tollmarrow", "TOLLMARROVAURELIO", false),
         ("Константин Аркадьевич Вышнегорский", "VYSHNEGORSKIY/KONSTANTINARKA", true),
-    ]) {
-        let wanted = store.add(number, person(stored, born));
+    ] {
+        let mut store = Store::new();
+        let wanted = store.add(1, person(stored, born));
         for born in [born, born.filter(|_| needs_date)] {
             assert_eq!(store.ids(&named(asked, born)), [wanted], "{asked} {born:?}");
         }
@@ -122,6 +126,8 @@ fn one_name_with_the_exact_date_forgives_one_error() {
         assert_eq!(store.ids(&named(name, Some(date(1981, 3, 15)))), [], "{name}");
     }
     assert_eq!(store.ids(&named("Pim Stenmarrov", born)), []);
+    let marked = store.add(2, person("Jörg Müllerschön", born));
+    assert_eq!(["Muellerschoem", "Nuellerschoen"].map(|it| store.ids(&named(it, born))), [[marked]; 2]);
 }
 
 #[test]

@@ -19,7 +19,7 @@ use crate::search::{
         bound::Bound,
         person::Scorer,
         spacing::with_attached_letters,
-        split,
+        split::{self, Held},
     },
 };
 
@@ -185,13 +185,22 @@ impl<'a, 's: 'a> Scan<'a, 's> {
         let (segment, words) = (self.segment, &mut self.words);
         let features = row.words.iter().map(|word| &segment.features[*word as usize]);
         let may_be_cut = dated == Dated::Exact && self.plan.filter.has_first_letters(features);
-        if !may_be_cut && !row.words.iter().any(|word| words.is_piece(*word, tokens)) {
+        let pieces_of = |words: &mut Words<'_>, tokens| {
+            let held = ByWord::from_iter(row.words.iter().map(|word| words.held(*word, tokens)));
+            let pieces = Places::from_iter((0..held.len()).filter(|at| held[*at].is_some()));
+            if dated == Dated::Exact || pieces.len() > 1 || held.contains(&Some(Held::AmongNames)) {
+                pieces
+            } else {
+                Places::default()
+            }
+        };
+        if !may_be_cut && pieces_of(words, tokens).is_empty() {
             return None;
         }
         // Only compared marks are the same in every segment.
         let marks = ByWord::from_iter(row.words.iter().map(|word| words.compared(*word)));
         let open = marks.iter().filter(|it| it.is(Mark::SAME)).fold(tokens, |open, it| open & !it.matches());
-        let pieces = Places::from_iter((0..marks.len()).filter(|at| words.is_piece(row.words[*at], open)));
+        let pieces = pieces_of(words, open);
         let others = Places::from_iter((0..marks.len()).filter(|at| !pieces.has(*at) && marks[*at].matches() == 0));
         let related = marks.len() - others.len();
         if dated == Dated::Exact {

@@ -14,7 +14,7 @@ use crate::search::{
     score::{
         assign::{Pairing, Pairings, Places},
         person::Scorer,
-        split,
+        split::{self, Held},
         token::{SAME_LETTERS, SAME_LOOSELY},
     },
 };
@@ -33,8 +33,8 @@ pub struct Words<'a> {
     pub marks: Marks,
     /// For each word that matches, its query tokens and points.
     singles: HashMap<u32, SmallVec<[(Places, u32); 2]>>,
-    /// For each word that was tried, the query tokens that it may be a piece of.
-    pieces: HashMap<u32, u32>,
+    /// For each word and query token that were tried.
+    pieces: HashMap<(u32, usize), Option<Held>>,
     compounds: HashMap<CompoundKey, Box<[Pairing]>>,
 }
 
@@ -108,16 +108,14 @@ impl<'a> Words<'a> {
         mark
     }
 
-    /// True if one of these query tokens may be the word and others, run together.
-    pub fn is_piece(&mut self, word: u32, tokens: u32) -> bool {
+    /// How these query tokens hold the word, if they may be it and others, run together.
+    pub fn held(&mut self, word: u32, tokens: u32) -> Option<Held> {
         let tokens = tokens & self.marks.get(word).parts();
-        let (filter, features) = (&self.plan.filter, &self.segment.features[word as usize]);
-        let holders = || {
-            let (token, query) = (&self.segment.words[word as usize].token, &self.scorer.query.tokens);
-            let longer = filter.may_hold(filter.splittable, features).iter();
-            Places::from_iter(longer.filter(|at| split::has_piece(&query[*at], token))).0
-        };
-        !filter.may_hold(tokens, features).is_empty() && *self.pieces.entry(word).or_insert_with(holders) & tokens != 0
+        let holders =
+            (tokens != 0).then(|| self.plan.filter.may_hold(tokens, &self.segment.features[word as usize]))?;
+        let (token, query) = (&self.segment.words[word as usize], &self.scorer.query.tokens);
+        let held = |at: usize| *self.pieces.entry((word, at)).or_insert_with(|| split::held(&query[at], &token.token));
+        holders.iter().filter_map(held).max()
     }
 
     /// Appends the pairings of single words of a name, once they are compared.

@@ -117,7 +117,9 @@ fn without_titles(words: &[String], born: Date) -> Vec<String> {
         let unlisted = (3..=consonants.min(4)).map(|count| &word[..word.len() - count]);
         let unlisted = unlisted.filter(|rest| rest.len() > 2 && is_name(rest) && !is_name(word));
         let listed = readings::untitled(word).filter(|rest| !is_name(word) || born.is_full() && is_name(rest));
-        for rest in listed.chain(unlisted) {
+        // An initial with a title may be a name too: AMR.
+        let initial = word.split_at_checked(1).filter(|it| born.is_full() && readings::is_title(it.1)).map(|it| it.0);
+        for rest in listed.chain(unlisted).chain(initial) {
             found.push([&words[..at], &[rest.to_owned()], &words[at + 1..]].concat().join(" "));
         }
     }
