@@ -27,21 +27,30 @@ async fn a_sync_revives_nothing_that_the_bureau_ended_and_cancels_nothing_that_i
         )
         .json()
     };
-    let sync = |prefix| done(&["sync", "--source", "LIST", "--yes", &desk.file("list.csv", rows(prefix, &NAMES))]);
+    let sync = |prefix| {
+        let list = desk.file("list.csv", rows(prefix, &NAMES));
+        desk.run("bureau", &["sync", "--source", "LIST", "--yes", "-o", "json", &list])
+    };
     let id_of = |reference| {
         done(&["get", "--source", "LIST", "--reference", reference])["record"]["info"]["id"]
             .as_str()
             .unwrap()
             .to_owned()
     };
-    sync("L");
+    assert_eq!(sync("L").code, 0);
     done(&["cancel", &id_of("L/0"), "--reason", "revoked", "--yes"]);
     done(&["erase", &id_of("L/1"), "--ground", "Order 9", "--yes"]);
     done(&["import", "--set", "Source=LIST", &desk.file("own.csv", rows("OWN", &["Dunmorrow"]))]);
 
-    // The second list renumbers every entry.
-    for prefix in ["L", "M"] {
-        let report = sync(prefix);
+    // The second list renumbers every entry. Without a warrant, the cancelled one may be a new case.
+    for (prefix, is_doubtful) in [("L", false), ("M", true), ("M", false)] {
+        let ran = sync(prefix);
+        assert_eq!(
+            (ran.code, ran.talk.contains("M/0 is NOT stored")),
+            (5 * i32::from(is_doubtful), is_doubtful),
+            "{ran:?}"
+        );
+        let report = ran.json();
         assert_eq!([&report["heldBack"], &report["kept"], &report["rejected"]], [2, 1, 0], "{report}");
         let subjects = NAMES.into_iter().zip(0..).chain([("Dunmorrow", 0)]);
         let verdicts = subjects.map(|(name, at)| {

@@ -78,7 +78,8 @@ pub fn may_be_cut(query: &[Token], record: &[impl Borrow<Token>]) -> bool {
 struct Piece {
     word: usize,
     range: Range<usize>,
-    is_stored: bool,
+    /// Set if it is a spelling of a stored word.
+    cost: Option<usize>,
 }
 
 /// `None` if no word of `query` holds one of `record` and more.
@@ -87,24 +88,30 @@ pub fn split(query: &[Token], record: &[Token]) -> Option<Split> {
     let mut free: Places = (0..record.len()).filter(|at| !record[*at].is_mask() && !has(query, &record[*at])).collect();
     let open = query.iter().enumerate().filter(|(_, word)| may_split(word) && !has(record, word));
     let mut pieces: SmallVec<[Piece; 8]> =
-        open.map(|(word, it)| Piece { word, range: 0..it.base.len(), is_stored: false }).collect();
+        open.map(|(word, it)| Piece { word, range: 0..it.base.len(), cost: None }).collect();
     let letters = |piece: &Piece| &query[piece.word].base[piece.range.clone()];
 
     // The longest and closest occurrence goes first, so that ALI is not taken out of KHALID.
     loop {
-        let rests = pieces.iter().enumerate().filter(|(_, piece)| !piece.is_stored);
+        let rests = pieces.iter().enumerate().filter(|(_, piece)| piece.cost.is_none());
         let found = rests.flat_map(|(at, piece)| {
             free.iter().filter_map(move |word| Some((occurrence(&record[word], letters(piece))?, at, word)))
         });
         let best = found.min_by_key(|(it, ..)| (Reverse(it.range.len().saturating_sub(it.cost)), it.cost));
-        let Some((Occurrence { range, .. }, at, word)) = best else { break };
+        let Some((Occurrence { range, cost }, at, word)) = best else { break };
         free = free.without(Places::one(word));
         let Piece { word, range: outer, .. } = pieces.remove(at);
         let (start, end) = (outer.start + range.start, outer.start + range.end);
-        let parts = [(outer.start..start, false), (start..end, true), (end..outer.end, false)];
+        let parts = [(outer.start..start, None), (start..end, Some(cost)), (end..outer.end, None)];
         let parts = parts.into_iter().filter(|it| !it.0.is_empty());
-        pieces.insert_many(at, parts.map(|(range, is_stored)| Piece { word, range, is_stored }));
+        pieces.insert_many(at, parts.map(|(range, cost)| Piece { word, range, cost }));
     }
+    // One letter after another spelling is its own last letter.
+    pieces.dedup_by(|next, piece| {
+        let is_last_letter = next.word == piece.word && piece.cost > Some(0) && next.range.len() == 1;
+        piece.range.end += usize::from(is_last_letter);
+        is_last_letter
+    });
 
     let (mut tokens, mut is_doubtful) = (Vec::new(), false);
     for (at, word) in query.iter().enumerate() {
@@ -112,8 +119,8 @@ pub fn split(query: &[Token], record: &[Token]) -> Option<Split> {
         let is_own_word = |rest: &Piece| {
             rest.range.len() >= PIECE_LETTERS_MIN || free.of(record).any(|it| it.base.starts_with(letters(rest)))
         };
-        let stored = own().filter(|it| it.is_stored).count();
-        if stored > 1 || stored == 1 && own().any(|it| !it.is_stored && is_own_word(it)) {
+        let stored = own().filter(|it| it.cost.is_some()).count();
+        if stored > 1 || stored == 1 && own().any(|it| it.cost.is_none() && is_own_word(it)) {
             is_doubtful |= stored == 1 && !(may_be_joined(word) && are_names(own().map(letters)));
             tokens.extend(own().map(|piece| Token::new(letters(piece))));
         } else {
