@@ -181,3 +181,10 @@ fn an_import_after_two_restores_is_compared_with_the_restored_line() {
     let (import, list) = (Step::Import(line(OWN, 1, 0)), sync([line(OWN, 1, 0)]));
     check([import.clone(), list.clone(), Step::Restore(2), list, Step::Restore(4), import]);
 }
+
+#[test]
+fn a_revert_that_allows_a_partner_in_place_of_the_owner_sets_no_limit() {
+    let allowing = |barriers| Content { barriers, ..line(OWN, 1, 0) };
+    let revert = Step::Revert { alert: FIRST, to: 1, revive: false };
+    check([sync([allowing(barrier::OMIT_FR)]), Step::Import(allowing(barrier::ALLOW)), revert, sync([allowing(0)])]);
+}

@@ -76,7 +76,8 @@ impl Limits {
     }
 
     /// Follows an edit from the limits `before` to `after`: adds those that it set, and removes those that it removed.
-    pub fn follow_edit(&mut self, before: &Self, after: &Self) {
+    /// The party that is the `owner` needs no place on the allow list.
+    pub fn follow_edit(&mut self, before: &Self, after: &Self, owner: &str) {
         let Self { deny, handling, allow, purposes, jurisdictions, no_onward, covert } = self;
         for (own, before, after) in [(deny, &before.deny, &after.deny), (handling, &before.handling, &after.handling)] {
             *own = &(&*own & after) | &(after - before);
@@ -86,7 +87,7 @@ impl Limits {
             (purposes, &before.purposes, &after.purposes),
             (jurisdictions, &before.jurisdictions, &after.jurisdictions),
         ] {
-            let narrows = !after.is_empty() && (before.is_empty() || !before.is_subset(after));
+            let narrows = !after.is_empty() && (before.is_empty() || before.difference(after).any(|it| it != owner));
             if narrows || before != after && !own.is_empty() {
                 own.clone_from(after);
             }

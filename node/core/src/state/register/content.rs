@@ -185,7 +185,7 @@ impl Decided {
         }
         // No list can overwrite an alert without a reference.
         if author != Author::List && line.reference.is_some() {
-            entry.limits.follow_edit(&old_limits, &Limits::of(alert, rules));
+            entry.limits.follow_edit(&old_limits, &Limits::of(alert, rules), &entry.owner.party);
         }
 
         let form = Form { category: rules.resolve(lists::CATEGORY, category_of(alert)).into(), ..line.clone() };

@@ -100,6 +100,7 @@ fn register(step: &mut Context<'_, '_>, id: AlertId) -> Result<(), ViewError> {
     let Some(last) = loaded.last_content(view, id)? else { return Ok(()) };
     // A later alert may have its reference.
     let Some(source) = read_source_entry(view, &last)?.filter(|it| it.id == id) else { return Ok(()) };
+    let owner = Owner::of(&last, rules);
     let is_put = source.has_had_no_line() && digest(&last).is_none();
     let (mut limits, mut listed, mut before, mut was_in_force) = (Limits::default(), None, None::<pb::Alert>, false);
     alerts::scan_versions(view, id, loaded.stored.clone(), |stored| {
@@ -111,7 +112,7 @@ fn register(step: &mut Context<'_, '_>, id: AlertId) -> Result<(), ViewError> {
             && Author::of(before.as_ref(), &version.alert) == Author::Bureau;
         let own = Limits::of(&version.alert, rules);
         match &before {
-            Some(before) if is_edit => limits.follow_edit(&Limits::of(before, rules), &own),
+            Some(before) if is_edit => limits.follow_edit(&Limits::of(before, rules), &own, &owner.party),
             None if is_put => limits = own,
             // A limit that a list has removed since is not imposed again.
             _ if own.and(&limits, "").ok() != Some(own) => limits = Limits::default(),
