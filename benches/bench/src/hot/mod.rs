@@ -96,11 +96,15 @@ impl Hot {
     /// The store in memory refuses a synthetic record: a defect.
     pub fn new(path: Path, times: usize) -> Self {
         let records = Records::new(1);
-        let mut store = MemoryStore::default();
-        for number in 0..STORED {
-            store.create(&records.person(number));
-            store.create(&records.object(number));
-        }
+        let filled = || {
+            let mut store = MemoryStore::default();
+            for number in 0..STORED {
+                store.create(&records.person(number));
+                store.create(&records.object(number));
+            }
+            store
+        };
+        let mut store = filled();
         // From here on, each write updates the name index as in a node.
         store.build_name_index();
         let fresh = (STORED..STORED + times as u64).map(|number| match path {
@@ -108,7 +112,11 @@ impl Hot {
             _ => records.object(number),
         });
         let proposals: Vec<Proposal> = match path {
-            Path::ApplyObject | Path::ApplyPerson => fresh.map(|alert| store.proposal(&alert)).collect(),
+            Path::ApplyObject | Path::ApplyPerson => {
+                // A leader prepares each command against the state that the earlier ones have left.
+                let mut leader = filled();
+                fresh.map(|alert| leader.create(&alert)).collect()
+            }
             Path::Codec => vec![store.proposal(&records.person(STORED))],
             _ => Vec::new(),
         };

@@ -84,13 +84,14 @@ impl MemoryStore {
         Batch { proposed_at_ms: NOW_MS, proposals: vec![proposal] }
     }
 
-    /// Creates an alert.
+    /// Creates an alert, and returns the proposal.
     ///
     /// # Panics
     /// It is refused.
-    pub fn create(&mut self, alert: &pb::Alert) {
+    pub fn create(&mut self, alert: &pb::Alert) -> Proposal {
         let proposal = self.proposal(alert);
-        self.apply(&Self::batch(proposal));
+        self.apply(&Self::batch(proposal.clone()));
+        proposal
     }
 
     /// Applies an entry; gives back how many keys it wrote.

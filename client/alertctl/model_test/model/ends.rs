@@ -45,10 +45,8 @@ impl End {
     }
 
     fn is_certain(&self, line: &Content) -> bool {
-        let has_number = |key: Key| key.reference == line.key.reference;
-        let is_erased = self.kind == EndKind::Erased && (self.has_source(line) || has_number(self.listed.0));
-        self.is_like(line)
-            && (has_number(self.key) || self.kind != EndKind::Discarded && line.warrant.is_some() || is_erased)
+        let has_number = self.key.reference == line.key.reference;
+        self.is_like(line) && (has_number || self.kind != EndKind::Discarded && line.warrant.is_some())
     }
 }
 
@@ -82,10 +80,10 @@ impl Model {
             let is_recent = end.listed.1 >= last_whole && !(is_sync && end.listed.1 == step);
             if end.is_certain(line) {
                 end.guessed_in = None;
-            } else if end.kind != EndKind::Closed {
+            } else if end.kind == EndKind::Discarded {
                 continue;
             } else if end.listed.0.reference != line.key.reference {
-                if !(is_synced && is_recent && end.has_source(line)) {
+                if !(end.has_source(line) && (end.kind == EndKind::Erased || is_synced && is_recent)) {
                     continue;
                 }
                 end.guessed_in = Some(step);

@@ -1,8 +1,9 @@
 //! The part of a query that a live source gets.
 
 use alert_core::{
+    alert::time::CivilDate,
     pb::{self, Leg},
-    search::readings,
+    search::{doubts, readings},
 };
 
 const LEGS: [Leg; 4] = [Leg::Document, Leg::Person, Leg::Vehicle, Leg::Object];
@@ -33,7 +34,7 @@ pub fn for_source(query: &pb::Query, source: &pb::LiveSource) -> Option<pb::Quer
 
 /// The names and numbers within the texts of `query`, which a source may not read. The n-th query has the n-th
 /// reading of each field. Cut readings are guesses, and are not sent.
-pub fn other_readings(query: &pb::Query) -> Vec<pb::Query> {
+pub fn other_readings(query: &pb::Query, today: CivilDate) -> Vec<pb::Query> {
     let nth = |n: usize| {
         let (mut other, mut is_new) = (query.clone(), false);
         if let Some(person) = &mut other.person {
@@ -41,9 +42,7 @@ pub fn other_readings(query: &pb::Query) -> Vec<pb::Query> {
             if let Some(name) = names.into_iter().nth(n) {
                 (person.names, is_new) = (vec![name], true);
             }
-            is_new |=
-                person.birth_date.take_if(|it| readings::is_placeholder_date(it.year, it.month, it.day)).is_some()
-                    && n == 0;
+            is_new |= person.birth_date.take_if(|it| doubts::may_be_default_date(it, today)).is_some() && n == 0;
         }
         for text in numbers(&mut other) {
             if let Some(number) = readings::numbers(text).into_iter().filter(|it| !it.is_cut).nth(n) {
@@ -65,4 +64,23 @@ fn numbers(query: &mut pb::Query) -> Vec<&mut String> {
         numbers.extend(vehicle.plate.as_mut().map(|it| &mut it.number));
     }
     numbers
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_default_date_is_also_left_out() {
+        let today = CivilDate { year: 2026, month: 5, day: 17 };
+        let born = |birth_date| pb::Query {
+            person: Some(pb::PersonQuery { names: vec!["Pim Orlend".into()], birth_date, ..Default::default() }),
+            ..Default::default()
+        };
+        let others = |(year, month, day)| other_readings(&born(Some(pb::PartialDate::ymd(year, month, day))), today);
+        for date in [(1900, 1, 1), (1970, 1, 1), (2026, 5, 17)] {
+            assert_eq!(others(date), [born(None)]);
+        }
+        assert_eq!(others((1981, 3, 14)), []);
+    }
 }

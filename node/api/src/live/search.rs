@@ -19,7 +19,7 @@ use crate::{
     errors::ApiResult,
     pipeline::{read::Reading, unary::Api},
     request::call::Call,
-    services::search::{left_out_warning, parsed},
+    services::search::{left_out_warning, parsed, today},
 };
 
 impl Api {
@@ -102,7 +102,7 @@ async fn ask_each_reading(
     max_candidates: u32,
     lane: Lane,
 ) -> ApiResult<pb::SourceAnswer> {
-    let others = query::other_readings(&query);
+    let others = query::other_readings(&query, today(relay.reading));
     let mut limit = (others.len() > READINGS_MAX).then_some("query");
     let queries = [query].into_iter().chain(others.into_iter().take(READINGS_MAX));
     let mut answers = try_join_all(queries.map(|query| ask(Relay { ..relay }, query, max_candidates, lane))).await?;

@@ -4,7 +4,7 @@
 use alert_core::{
     alert::{
         fault::{TOO_LARGE, TOO_LONG, TOO_MANY},
-        time::{civil_date, from_ms},
+        time::{CivilDate, civil_date, from_ms},
         validate::validate,
     },
     limits,
@@ -132,14 +132,18 @@ pub(crate) fn parsed(reading: &Reading, query: Option<&pb::Query>) -> ApiResult<
     // An oversized query is left for the parser to refuse.
     let canonical = (query.encoded_len() <= limits::QUERY_BYTES_MAX).then(|| reading.canonical(query));
     let query = canonical.as_ref().unwrap_or(query);
-    // East of Greenwich, it may be tomorrow.
-    let today = civil_date(reading.now_ms + 14 * 3_600_000);
-    let mut parsed = query::parse_on(query, civil_date(reading.handle.meta.time_ms).year, today, reading.normaliser)
-        .map_err(|faults| ApiError::faulty(ErrorCode::QueryInvalid, faults))?;
+    let mut parsed =
+        query::parse_on(query, civil_date(reading.handle.meta.time_ms).year, today(reading), reading.normaliser)
+            .map_err(|faults| ApiError::faulty(ErrorCode::QueryInvalid, faults))?;
     parsed.read_codes(&reading.rules);
     parsed.warnings.extend(live::not_asked::by_query(reading, query));
     parsed.warnings.extend(live::not_asked::by_purpose(reading));
     Ok(parsed)
+}
+
+/// The latest date on earth: east of Greenwich, it may be tomorrow.
+pub(crate) fn today(reading: &Reading) -> CivilDate {
+    civil_date(reading.now_ms + 14 * 3_600_000)
 }
 
 /// The result of a search of this store, and the state that it came from.

@@ -38,7 +38,7 @@ mod sharing;
 pub(crate) mod subject_keys;
 mod version;
 
-pub use alert_base::readings;
+pub use alert_base::{doubts, readings};
 pub use alert_proto::Grade;
 pub use duplicates::duplicates;
 pub use identifier::identifiers;

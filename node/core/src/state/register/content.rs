@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{
     alert::{
-        AlertId,
+        AlertId, RuleSet,
         lifecycle::{Step, is_over, transition},
         limits::{Disjoint, Limits},
         rules::lists,
@@ -92,6 +92,21 @@ fn is_alike(one: &pb::Alert, other: &pb::Alert) -> bool {
     (&one.identities, &one.objects) == (&other.identities, &other.objects) && parts(one) == parts(other)
 }
 
+/// Imposes the limits of `entry` on an alert and its encoding. True if that has changed them.
+fn impose(
+    entry: &Entry,
+    (alert, content): (&mut pb::Alert, &mut Vec<u8>),
+    last: Option<&pb::Alert>,
+    rules: &RuleSet,
+) -> Applied<bool> {
+    if SightMutant::ListDropsLimits.is_planted() || !entry.limits.impose(alert, last, rules).map_err(disjoint)? {
+        return Ok(false);
+    }
+    *content = with_section(content, sections::CORE, alert.core.as_ref().map(Message::encode_to_vec).as_deref())?;
+    *content = with_section(content, sections::ACTION, alert.action.as_ref().map(Message::encode_to_vec).as_deref())?;
+    Ok(true)
+}
+
 impl Decided {
     /// Imposes the bureau's limits on `alert` and on `content`, which is its encoding. Rejects a list's content that
     /// the bureau has ended.
@@ -148,38 +163,11 @@ impl Decided {
             *other != id && (!is_planted || it.latest.source == line.source)
         });
         let former = entry.latest.clone();
-        let is_same_entry = entry.forms().any(|it| it.is_like(&line, true));
         let has_new_category = author != Author::Bureau && entry.forms().all(|it| it.category != line.category);
         if author != Author::Bureau {
-            // An alert that stays the entry it was does not return, even if the bureau has ended its duplicate.
-            let meets_others = is_entering || !is_same_entry;
-            if meets_others && step.caller.is_some() {
-                ends::hold_back(step, &mut others, &line)?;
-            }
-            if !is_same_entry {
-                let is_stranger = !entry.limits.is_empty()
-                    && entry.all_forms().all(|it| !line.has_subject(&it.subjects))
-                    && last.is_some_and(|it| are_unrelated(it, alert));
-                this.set_aside = is_stranger.then(|| entry.set_limits_aside());
-                entry.replace(line.clone());
-            }
-            // Either outcome could be wrong: a disclosure, or a discreet check in place of an arrest.
-            this.is_doubtful = (has_new_category && entry.limits.is_covert()).then_some(true);
-            for (other_id, other) in others.iter().filter(|it| meets_others && it.1.end.is_none()) {
-                if other.limits_reach(&line) {
-                    entry.limits = entry.limits.and(&other.limits, &entry.owner.party).map_err(disjoint)?;
-                    this.taken.extend(other.is_set_aside.then_some(*other_id));
-                }
-            }
-            if !SightMutant::ListDropsLimits.is_planted()
-                && entry.limits.impose(alert, last, rules).map_err(disjoint)?
-            {
-                let [core, action] = [
-                    alert.core.as_ref().map(Message::encode_to_vec),
-                    alert.action.as_ref().map(Message::encode_to_vec),
-                ];
-                *content = with_section(content, sections::CORE, core.as_deref())?;
-                *content = with_section(content, sections::ACTION, action.as_deref())?;
+            let change = ListChange { last, alert, line: &line, is_entering, has_new_category };
+            this.inherit_limits(step, &mut entry, &change, &mut others)?;
+            if impose(&entry, (alert, content), last, rules)? {
                 entry.limited_in = Some(version);
             }
         }
@@ -226,6 +214,36 @@ impl Decided {
         let restrictions = orders::materialise(&entry, restrictions);
         check_length(&restrictions, limits::RESTRICTIONS_MAX, limits::LIFE_BYTES_MAX, orders::TOO_MANY)?;
         Ok(Self { restrictions: Some(restrictions), entry: Some(entry), ..this })
+    }
+
+    /// Gives `own` the limits that reach a list's content, unless one of `others` holds that content back.
+    fn inherit_limits(
+        &mut self,
+        step: &mut Context<'_, '_>,
+        own: &mut Entry,
+        &ListChange { last, alert, line, is_entering, has_new_category }: &ListChange<'_>,
+        others: &mut [(AlertId, Entry)],
+    ) -> Applied<()> {
+        let is_same_entry = own.forms().any(|it| it.is_like(line, true));
+        // An alert that stays the entry it was does not return, even if the bureau has ended its duplicate.
+        let meets_others = is_entering || !is_same_entry;
+        if meets_others && step.caller.is_some() {
+            ends::hold_back(step, others, line)?;
+        }
+        if !is_same_entry {
+            let is_stranger = !own.limits.is_empty()
+                && own.all_forms().all(|it| !line.has_subject(&it.subjects))
+                && last.is_some_and(|it| are_unrelated(it, alert));
+            self.set_aside = is_stranger.then(|| own.set_limits_aside());
+            own.replace(line.clone());
+        }
+        // Either outcome could be wrong: a disclosure, or a discreet check in place of an arrest.
+        self.is_doubtful = (has_new_category && own.limits.is_covert()).then_some(true);
+        for (id, other) in others.iter().filter(|it| meets_others && it.1.end.is_none() && it.1.limits_reach(line)) {
+            own.limits = own.limits.and(&other.limits, &own.owner.party).map_err(disjoint)?;
+            self.taken.extend(other.is_set_aside.then_some(*id));
+        }
+        Ok(())
     }
 
     /// Adds the restrictions of `others` that reach the content to `own`, and returns their orders. `over` are the
@@ -320,6 +338,16 @@ impl Decided {
         })?;
         entry.store(step.writer, id)
     }
+}
+
+/// A list's new content for an alert.
+struct ListChange<'a> {
+    last: Option<&'a pb::Alert>,
+    alert: &'a pb::Alert,
+    line: &'a Form,
+    /// The alert is new, or was not in force.
+    is_entering: bool,
+    has_new_category: bool,
 }
 
 /// New content that may meet decisions about other alerts.

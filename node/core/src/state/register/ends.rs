@@ -36,23 +36,27 @@ pub(super) fn hold_back(step: &mut Context<'_, '_>, others: &mut [(AlertId, Entr
     // A restore has no caller, and renumbers nothing.
     let unrecorded = if step.caller.is_some() { 0..u64::MAX } else { 0..0 };
     let since_last_list = record.map_or(unrecorded, |it| it.progress.since_last_list());
-    let (revision, mut is_guess) = (step.writer.meta.revision, None);
+    let (revision, mut is_held_back, mut is_guess) = (step.writer.meta.revision, false, true);
     for (id, entry) in others.iter_mut().filter(|it| it.1.end.is_some() && it.1.is_entry_of(form)) {
-        let is_certain = entry.has_reference_of(form) || form.has_warrant || entry.is_erased();
-        let Some(End { listed, .. }) = &mut entry.end else { continue };
-        // A person can go missing twice. So another reference is the same entry only if it replaces the earlier one.
+        let is_certain = entry.has_reference_of(form) || form.has_warrant;
+        let Some(End { listed, kind }) = &mut entry.end else { continue };
+        // A person can go missing twice. So another reference is the same entry only if it replaces the earlier one,
+        // or if that one was erased.
         let guessed_in = match () {
             () if is_certain => 0,
             () if listed.bare_reference == form.bare_reference => listed.guessed_in,
-            () if since_last_list.contains(&listed.revision) => since_last_list.end.min(revision),
+            () if *kind == EndKind::Erased || since_last_list.contains(&listed.revision) => {
+                since_last_list.end.min(revision)
+            }
             () => continue,
         };
         *listed = Listed { guessed_in, ..Listed::certainly(form, revision) };
         entry.clone().store(step.writer, *id)?;
+        is_held_back = true;
         // A guess is reported until a whole sync has ended with it.
-        is_guess = Some(is_guess.unwrap_or(true) && guessed_in > since_last_list.start);
+        is_guess &= guessed_in > since_last_list.start;
     }
-    is_guess.map_or(Ok(()), |it| Err(held_back(it)))
+    if is_held_back { Err(held_back(is_guess)) } else { Ok(()) }
 }
 
 /// What the bureau has decided about a line whose reference leads to no alert in force.

@@ -121,7 +121,12 @@ impl Keys {
     pub fn of(view: &dyn View, alert: &pb::Alert, rules: &RuleSet) -> Result<Self, ViewError> {
         let owner = Owner::of(alert, rules);
         let is_needed = entry::may_reach(view, &owner, category_of(alert), rules)?;
-        Ok(Self(is_needed.then(|| Form::of(alert, rules).keys(&owner).collect())))
+        let form = || Form {
+            subjects: SubjectKeys::in_any_spelling(alert),
+            reference: Scope::of(alert, rules).reference_key(alert, rules),
+            ..Form::default()
+        };
+        Ok(Self(is_needed.then(|| form().keys(&owner).collect())))
     }
 
     pub(in crate::state) fn bytes_max(&self) -> usize {

@@ -129,14 +129,16 @@ fn a_resent_or_delayed_line_overwrites_no_newer_one() {
 
 #[test]
 fn a_guessed_renumbering_is_reported_until_a_whole_sync_has_ended() {
-    let mut store = Store::current();
-    store.load(&[(1, synced(entry(1, 1)))]);
-    store.run(cancel(1)).unwrap();
-    for (is_guess, ends) in [(true, false), (true, true), (false, true)] {
-        store.begin_sync();
-        assert_eq!(store.run(line(2, &synced(entry(2, 1)))), Err(Rejection::HeldBack { is_guess }));
-        if ends {
-            store.end_sync();
+    for end in [cancel(1), erase(1)] {
+        let mut store = Store::current();
+        store.load(&[(1, synced(entry(1, 1)))]);
+        store.run(end).unwrap();
+        for (is_guess, ends) in [(true, false), (true, true), (false, true)] {
+            store.begin_sync();
+            assert_eq!(store.run(line(2, &synced(entry(2, 1)))), Err(Rejection::HeldBack { is_guess }));
+            if ends {
+                store.end_sync();
+            }
         }
     }
 }
