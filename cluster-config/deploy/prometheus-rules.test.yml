@@ -233,6 +233,16 @@ tests:
         exp_samples: [{labels: "{}", value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'alertstore_state_age_seconds{job="alertstore"}', values: 0+0x240}
+      - {series: 'alertstore_refusals_total{job="alertstore",code="OFFICER_UNVERIFIED"}', values: 0+60x240}
+      - {series: 'alertstore_officer_tokens_verified_total{job="alertstore"}', values: 0+60x120 7201+1x120}
+    alert_rule_test: [{alertname: AlertStoreTokensRefused, eval_time: 2h}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="AlertStoreTokensRefused",alertstate="firing"})
+        eval_time: 2h20m
+        exp_samples: [{labels: "{}", value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'alertstore_agreement_lapsing{job="alertstore",agreement="a"}', values: 0+0x120 1+0x120}
     alert_rule_test: [{alertname: AlertStoreAgreementLapsing, eval_time: 2h}]
     promql_expr_test:

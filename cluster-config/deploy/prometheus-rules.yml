@@ -126,6 +126,17 @@ groups:
         annotations:
           summary: "Officers' calls fail, because the nodes cannot fetch the key of their tokens from the sign-in provider."
           runbook: docs/monitoring.md#alertstoresigninfailing
+      - alert: AlertStoreTokensRefused
+        # A few refusals are one officer's expired token.
+        expr: |
+          sum(increase(alertstore_refusals_total{job="alertstore",code="OFFICER_UNVERIFIED"}[2m]))
+            > 5 + 9 * (sum(increase(alertstore_officer_tokens_verified_total{job="alertstore"}[2m])) or vector(0))
+          unless on () ALERTS{alertstate="firing",alertname=~"AlertStore(NoLeader|SearchesFailing|SignInFailing)"}
+        for: 7m
+        labels: {severity: page}
+        annotations:
+          summary: "The nodes refuse over 90% of the officers' tokens, so officers cannot search."
+          runbook: docs/monitoring.md#alertstoretokensrefused
       - alert: AlertStoreNewAlertsRefused
         expr: max(alertstore_new_alerts_refused{job="alertstore"}) == 1
         labels: {severity: page}

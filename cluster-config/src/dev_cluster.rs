@@ -44,6 +44,8 @@ const WRITE_BUFFER_MIB: u64 = 32;
 pub(crate) const RUN_BY: &str = "home-office";
 /// The key that seals tokens, relative to the cluster's directory.
 const TOKEN_KEY: &str = "tls/token.key";
+/// The line of an options file with which a development cluster answers "no hit" from its start.
+pub const LOADED: &str = "--await-load=false\n";
 
 /// Why a cluster could not be written.
 #[derive(Debug, thiserror::Error)]
@@ -189,7 +191,7 @@ impl DevCluster {
         let server = |it: &DevNode| haproxy::Server {
             name: it.name(),
             ports: ports(it.client, HTTP_PORT_OFFSET),
-            check_port: it.ops.port(),
+            ops: it.ops.to_string(),
         };
         let port = self.nodes.first().map_or(0, |it| it.client.port()).saturating_add(BALANCER_PORT_OFFSET);
         haproxy::config(&ports((Ipv4Addr::LOCALHOST, port).into(), 1), &Vec::from_iter(self.nodes.iter().map(server)))
@@ -268,7 +270,7 @@ impl DevCluster {
             listen: ListenSection {
                 client: node.client,
                 raft: node.raft,
-                ops: node.ops,
+                ops: node.ops.to_string(),
                 http: self.http.then_some(http),
             },
             advertise: AdvertiseSection::default(),

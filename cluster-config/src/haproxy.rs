@@ -1,5 +1,7 @@
 //! Writes HAProxy's configuration for a cluster.
 
+use crate::host_and_port;
+
 /// The name of the file.
 pub const FILE: &str = "haproxy.cfg";
 
@@ -40,8 +42,8 @@ pub struct Server {
     pub name: String,
     /// Where callers reach it.
     pub ports: Ports,
-    /// Its ops port, on the same host.
-    pub check_port: u16,
+    /// Its ops port, as HOST:PORT.
+    pub ops: String,
 }
 
 /// The whole file.
@@ -56,8 +58,11 @@ pub fn listeners(front: &Ports, servers: &[Server]) -> String {
 
 fn sections(front: &Ports, servers: &[Server], with_stale: bool) -> String {
     let section = |section: &str, port: fn(&Ports) -> Option<&String>| {
-        let line = |Server { name, ports, check_port }: &Server| {
-            Some(format!("    server {name} {} check port {check_port}\n", port(ports)?))
+        let line = |Server { name, ports, ops }: &Server| {
+            let (address, (check_host, check_port)) = (port(ports)?, host_and_port(ops).ok()?);
+            let is_elsewhere = host_and_port(address).is_ok_and(|(host, _)| host != check_host);
+            let check_host = if is_elsewhere { format!(" addr {}", ops.rsplit_once(':')?.0) } else { String::new() };
+            Some(format!("    server {name} {address} check{check_host} port {check_port}\n"))
         };
         let lines = String::from_iter(servers.iter().filter_map(line));
         let bind = port(front).filter(|_| !lines.is_empty());

@@ -1,6 +1,6 @@
 //! The alert store's node: the library and the server `alertd`. Each module imports only those listed after it.
 //!
-//! * [`command`]: the commands of `alertd`; `server`, [`preflight`]: a node built from its configuration
+//! * [`command`]: the commands of `alertd`; `server`, `ops_port`, [`preflight`]: a node built from its configuration
 //! * [`assembly`]: a node put together over any seams, with all of its tasks
 //! * `access`: puts the stored callers and officer policy into force
 //! * `maintenance`: encrypted backups, the audit archive and diagnostics; [`monitor`]: detectors and metrics
@@ -26,6 +26,8 @@ pub mod monitor;
 #[cfg(feature = "rocksdb")]
 mod officers;
 mod older;
+#[cfg(feature = "rocksdb")]
+mod ops_port;
 pub mod preflight;
 pub mod raft;
 pub mod recovery;

@@ -17,12 +17,13 @@ use crate::{
     api::{self, ApiOptions, TokenSealer},
     assembly::{Assembly, AssemblyError, Blueprint, Extras, read_tables},
     audit::AuditOptions,
-    health::{Condition, Health, Phase, Readiness},
+    health::{Condition, Health, Readiness},
     maintenance,
     monitor::{self, home, trust::remember_crls},
     net::{Port, TcpConnector, TcpServer, TlsSourceConnector, Transport},
     officers::Policy,
-    ops::{OpsServer, otlp},
+    ops::otlp,
+    ops_port,
     preflight::{self, Obstacle},
     raft::RaftOptions,
     recovery::rejoin::Rejoin,
@@ -71,9 +72,6 @@ pub enum ServerError {
 #[derive(Debug, Clone, Default, clap::Args)]
 #[non_exhaustive]
 pub struct StartOptions {
-    /// Keep the cluster's feature version until 'alertctl cluster finalise-upgrade', so that an upgrade can be undone.
-    #[arg(long, env = "ALERTD_HOLD_FEATURE_VERSION", value_parser = clap::builder::BoolishValueParser::new())]
-    pub hold_feature_version: bool,
     /// The country of a cluster that this node forms. It cannot be changed later. Default: the country of the client
     /// CAs with national roles, or else GB.
     #[arg(long, env = "ALERTD_HOME_COUNTRY", value_name = "CODE")]
@@ -101,9 +99,11 @@ pub struct StartOptions {
     /// After SIGTERM, keep running until the quorum can spare this node. A second signal stops it at once.
     #[arg(long, env = "ALERTD_WAIT_TO_STOP", value_parser = clap::builder::BoolishValueParser::new())]
     pub wait_to_stop: bool,
-    /// Give no negative result until a bureau runs 'alertctl sources loaded'. Set it on every node.
+    /// Give no negative result until a bureau runs 'alertctl sources loaded'. Default: true for a new cluster, which
+    /// remembers it. Set false only to form a cluster for development.
     #[arg(long, env = "ALERTD_AWAIT_LOAD", value_parser = clap::builder::BoolishValueParser::new())]
-    pub await_load: bool,
+    #[arg(value_name = "BOOLEAN", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    pub await_load: Option<bool>,
     /// Verify officers by certificate or OpenID Connect token, as this file says. Set it on every node.
     #[arg(long, env = "ALERTD_OFFICER_POLICY", value_name = "FILE")]
     pub officer_policy: Option<PathBuf>,
@@ -111,10 +111,12 @@ pub struct StartOptions {
     /// certificate from a trusted CA can then take them. Default: none. Set it on every node.
     #[arg(long, env = "ALERTD_CALLER_ROLES", value_name = "ROLES", value_delimiter = ',')]
     pub caller_roles: Vec<String>,
-    /// After 'alertctl cluster remove', only 'cluster add' brings a machine back, also with --rejoin. Set it on every
-    /// node.
-    #[arg(long, env = "ALERTD_BAR_REMOVED", value_parser = clap::builder::BoolishValueParser::new())]
-    pub bar_removed: bool,
+    /// Both always apply. A node is upgraded with the options file of its former release, which may have them.
+    #[arg(long = "bar-removed", alias = "hold-feature-version", hide = true, action = clap::ArgAction::Count)]
+    _always_on: u8,
+    /// Form a cluster at this feature version, as an older release would, to test an upgrade.
+    #[arg(long, env = "ALERTD_FIRST_FEATURE_VERSION", hide = true)]
+    first_feature_version: Option<u32>,
     /// Do not start unless a file system is mounted at each of these directories, separated by commas.
     #[arg(long, env = "ALERTD_REQUIRE_MOUNTS", value_name = "DIRECTORIES", value_delimiter = ',')]
     pub require_mounts: Vec<PathBuf>,
@@ -159,16 +161,11 @@ impl StartOptions {
 
     /// The options that should be equal on all nodes. `policy` is a fingerprint.
     fn shared(&self, policy: Option<&str>) -> Vec<(String, String)> {
-        let flags = [("--rejoin", self.rejoin), ("--bar-removed", self.bar_removed), ("--await-load", self.await_load)];
         let policy = ("--officer-policy".into(), policy.unwrap_or("unset").into());
         let caller_roles = Vec::from_iter(BTreeSet::from_iter(self.caller_roles.clone())).join(",");
         let caller_roles =
             ("--caller-roles".into(), if caller_roles.is_empty() { "unset".into() } else { caller_roles });
-        flags
-            .into_iter()
-            .map(|(name, is_set)| (name.into(), is_set.to_string()))
-            .chain([policy, caller_roles])
-            .collect()
+        vec![("--rejoin".into(), self.rejoin.to_string()), policy, caller_roles]
     }
 }
 
@@ -207,19 +204,13 @@ impl Server {
         for warning in &settings.warnings {
             tracing::warn!("{warning}");
         }
-        if options.hold_feature_version {
-            tracing::info!("holding the feature version until 'alertctl cluster finalise-upgrade'");
-        }
         let rendered = metrics.clone();
-        let ops = OpsServer::bind(config.listen.ops, health.clone(), metrics)
-            .await
-            .map_err(|error| Obstacle::Listen { field: "ops", address: config.listen.ops, error })?;
         health.raise(Condition::Starting, "opening the data directories");
         for later in [Condition::NoLeader, Condition::CutOff] {
             health.raise(later, "not checked yet");
         }
         health.set(Condition::PolicyUnmatched, officers.as_ref().and_then(|it| it.unmatched(&config.tls)));
-        health.task("ops port", Phase::Exit).spawn(ops.serve());
+        ops_port::open(config.listen.ops.clone(), &health, metrics).await?;
 
         let transport = Arc::new(Transport::open(&config)?);
         let sealer = TokenSealer::new(transport.token_key(&config.node.cluster_id), Arc::clone(&host.random));
@@ -235,7 +226,8 @@ impl Server {
             audit: audit_options(&config),
             raft: RaftOptions {
                 home: home.unwrap_or(UNITED_KINGDOM),
-                holds_feature_version: options.hold_feature_version,
+                awaits_load: options.await_load != Some(false),
+                first_feature_version_max: options.first_feature_version.unwrap_or(u32::MAX),
                 admits_rejoins: options.rejoin,
                 health: health.clone(),
                 ..raft_options(&config)
@@ -255,10 +247,9 @@ impl Server {
                 home,
                 disk_reserve_mib: config.storage.disk_reserve_mib,
                 transport: Some(transport.clone()),
-                awaits_load: options.await_load,
+                awaits_load: options.await_load == Some(true),
             },
             rejoin: rejoin.clone(),
-            bars_removed: options.bar_removed,
             backups: Some(maintenance::Setup {
                 config: config.clone(),
                 settings,
@@ -440,8 +431,8 @@ pub(crate) fn raft_options(config: &NodeConfig) -> RaftOptions {
     let storage = &config.storage;
     let mut options = RaftOptions::new(&config.node.cluster_id, config.node.id, node, config.raft_times().into());
     options.cluster = config.cluster.clone();
-    options.has_backup_store = config.backup.store.is_some();
-    options.has_audit_store = config.backup.audit_store.is_some();
+    options.has_backup_store = config.backup.store().is_some();
+    options.has_audit_store = config.backup.audit_store().is_some();
     options.log = storage.into();
     options.audit_retention = storage.audit_retention_days.map(|days| Duration::from_secs(days * 24 * 3600));
     options.integrity = storage.into();

@@ -34,6 +34,8 @@ impl Gap {
     pub const OLDER_DATA: &'static str = "OLDER_DATA";
     /// A restore or recovery may have lost writes.
     pub const POSSIBLE_LOSS: &'static str = "POSSIBLE_LOSS";
+    /// The nodes' states differ, and no majority shows which is right.
+    pub const STATE_IN_DOUBT: &'static str = "STATE_IN_DOUBT";
     /// No bureau has declared the store loaded.
     pub const NOT_LOADED: &'static str = "NOT_LOADED";
     /// The agreement of a received source is not in force.

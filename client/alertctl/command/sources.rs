@@ -29,7 +29,7 @@ enum Change {
         #[arg(long, value_parser = max_age, value_name = "AGE")]
         max_age: prost_types::Duration,
     },
-    /// Declare that the store has its alerts. Until then, nodes with --await-load give no negative result.
+    /// Declare that the store has its alerts. Until then, a new store gives no negative result.
     Loaded {
         /// Also if you can see no alert, as in a store that only asks live sources.
         #[arg(long)]
@@ -77,7 +77,7 @@ pub async fn run(app: &App, arguments: Sources) -> Result<Exit, Failure> {
             }
             Change::Forget { source } => {
                 app.confirm(&match source.eq_ignore_ascii_case(Gap::INITIAL_LOAD) {
-                    true => "Nodes with --await-load will give no negative result.".to_owned(),
+                    true => "The store will give no negative result until it is declared loaded again.".to_owned(),
                     false => format!("Searches will no longer report that {source} is out of date or incomplete."),
                 })?;
                 pb::PutSourceRequest { source, forget: true, ..Default::default() }

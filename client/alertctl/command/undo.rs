@@ -35,15 +35,17 @@ pub async fn find(app: &App, id: &str) -> Result<Option<pb::Run>, Failure> {
     Ok(super::exchange::if_supported(app.client.runs(request).await)?.runs.pop())
 }
 
-/// Says how to undo a run that has ended.
-pub async fn advise(app: &App, id: &str) {
-    let Ok(Some(run)) = find(app, id).await else { return };
-    if let count @ 1.. = run.counts.unwrap_or_default().changed_subjects {
+/// Says how to undo a run that has ended. Returns the number of alerts whose subject it has changed.
+pub async fn advise(app: &App, id: &str) -> u64 {
+    let Ok(Some(run)) = find(app, id).await else { return 0 };
+    let count = run.counts.unwrap_or_default().changed_subjects;
+    if count > 0 {
         say(format_args!(
             "warning: the subject of {count} alerts has changed; to see them: alertctl undo {id} --dry-run"
         ));
     }
     say(format_args!("To undo this run: alertctl undo {id}"));
+    count
 }
 
 fn runs_table(runs: &[pb::Run]) -> String {

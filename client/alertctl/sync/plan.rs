@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use alert_base::{spelling::fold, time::field_ms};
-use alert_client::{StreamExt, Timestamp, codes, pb};
+use alert_client::{Gap, StreamExt, Timestamp, codes, pb};
 use alert_formats::lists::Destination;
 
 use super::{
@@ -65,7 +65,8 @@ impl Plan {
             pb::AlertFilter { sources: vec![destination.source.clone()], states: states.into(), ..Default::default() };
         // A stale read would miss alerts to remove, whatever --read-level says.
         let read = Some(pb::ReadOptions { level: pb::ReadLevel::Linearizable.into(), ..Default::default() });
-        let mut pages = app.client.export(pb::ExportRequest { filter: Some(filter), read, ..Default::default() });
+        let (client, gaps) = app.client.with_gaps();
+        let mut pages = client.export(pb::ExportRequest { filter: Some(filter), read, ..Default::default() });
         let authority = destination.code("authority", &destination.authority);
         let is_gateway = authority.and_then(|entry| entry.attributes.get("gateway")).is_some_and(|it| it == "true");
         let own = fold(&destination.authority);
@@ -89,6 +90,10 @@ impl Plan {
                     plan.hold(list, key, info, alert, now_ms).map_err(temporary_file_failed)?;
                 }
             }
+        }
+        let is_own = |gap: &Gap| gap.source.eq_ignore_ascii_case(&destination.source);
+        if let Some(gap) = gaps.take().into_iter().find(|it| it.code == Gap::SOURCE_WITHHELD && is_own(it)) {
+            list.partial = Some(format!("the source's alerts cannot be listed: {}", gap.reason));
         }
         plan.compare(list);
         Ok(plan)

@@ -35,9 +35,10 @@ pub struct Stored {
 impl Stored {
     pub fn new(id: String, warnings: &[pb::Fault]) -> Self {
         let has = |code| warnings.iter().any(|it| it.code == code);
+        let is_name = |path: &str| path.contains(".names[") || path.ends_with("identities");
         let is_damage = |it: &&pb::Fault| {
             [DOUBLE_ENCODED, LOST_CHARACTERS, SPREADSHEET_NUMBER, LIMITS_KEPT].contains(&&*it.code)
-                || it.code == UNUSUAL && it.field_path.ends_with("number")
+                || it.code == UNUSUAL && (it.field_path.ends_with("number") || is_name(&it.field_path))
         };
         let damage = warnings.iter().filter(is_damage).cloned().collect();
         Self { id, is_held_back: has(HELD_BACK), has_open_hits: has(OPEN_HITS), damage }

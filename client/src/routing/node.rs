@@ -249,6 +249,8 @@ impl Node {
             Endpoint::from_static("http://invalid.invalid")
         });
         endpoint
+            .user_agent("alert-client")
+            .expect("it is a valid header value")
             .initial_stream_window_size(limits::STREAM_WINDOW_BYTES)
             .initial_connection_window_size(limits::CONNECTION_WINDOW_BYTES)
             .http2_max_header_list_size(limits::HEADERS_BYTES_MAX)

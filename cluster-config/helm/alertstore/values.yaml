@@ -48,7 +48,7 @@ config:
       - path: /etc/trust/clients-ca.pem
         countries: [GB]
         roles: [bureau, search, search-open, auditor, policy]
-  # The stores must be in S3 or Azure. See docs/backup.md.
+  # Required: a store in S3 or Azure, or `store: none`. See docs/backup.md.
   backup: {}
   log:
     format: json

@@ -176,6 +176,9 @@ fn run(verb: Verb) -> Result<(), Box<dyn std::error::Error>> {
                 true => Rehearsal::new(&cluster, &home_country, Options::CallerRoles)?.write()?,
                 false => cluster.write_for(&home_country)?,
             };
+            for path in files.nodes.iter().filter(|_| !generated) {
+                std::fs::write(path.with_extension("options"), alert_cluster_config::dev_cluster::LOADED)?;
+            }
             for path in files.nodes.iter().chain(files.clients.iter().map(|(_, path)| path)) {
                 println!("{}", path.display());
             }

@@ -26,6 +26,8 @@ pub struct AddedCaller {
     pub is_whole_subject: bool,
     /// A certificate that became valid before this time, in seconds since 1970, may be a former holder's.
     pub valid_from_s: i64,
+    /// When it was removed, in seconds since 1970. It then admits nobody, and keeps its earlier certificates out.
+    pub removed_s: Option<i64>,
 }
 
 /// Clones share the list, so it outlasts a reload.
@@ -89,21 +91,32 @@ impl AddedCaller {
         self.ca == other.ca || self.ca_keys.iter().any(|it| other.ca_keys.contains(it))
     }
 
+    fn has_ca(&self, anchor: &Anchor) -> bool {
+        self.ca == anchor.name() || self.ca_keys.iter().any(|it| anchor.keys.contains(it))
+    }
+
     fn is_under(&self, anchor: &Anchor) -> bool {
-        (self.ca == anchor.name() || self.ca_keys.iter().any(|it| anchor.keys.contains(it)))
-            && anchor.allows(&self.rule)
+        self.has_ca(anchor) && anchor.allows(&self.rule)
     }
 
     /// Its rule, if that is for `anchor` and matches `certificate`.
     pub(super) fn rule_for(&self, anchor: &Anchor, certificate: &X509Certificate<'_>) -> Option<&[IdentityRule]> {
-        let rule = slice::from_ref(&self.rule);
-        let applies = self.is_under(anchor)
+        (self.removed_s.is_none() && self.matches(anchor, certificate)).then_some(slice::from_ref(&self.rule))
+    }
+
+    /// True if `certificate` was this caller's when it was removed.
+    fn keeps_out(&self, anchor: &Anchor, certificate: &X509Certificate<'_>) -> bool {
+        self.removed_s >= Some(certificate.validity().not_before.timestamp()) && self.matches(anchor, certificate)
+    }
+
+    fn matches(&self, anchor: &Anchor, certificate: &X509Certificate<'_>) -> bool {
+        self.has_ca(anchor)
+            && (self.removed_s.is_some() || anchor.allows(&self.rule))
             && certificate.validity().not_before.timestamp() >= self.valid_from_s
-            && mapping::apply(rule, certificate).is_ok_and(|it| it.role.is_some())
+            && mapping::apply(slice::from_ref(&self.rule), certificate).is_ok_and(|it| it.role.is_some())
             && (!self.is_whole_subject
                 || mapping::conditions_of(certificate)
-                    .is_ok_and(|all| all.iter().all(|it| self.rule.subject.contains(it))));
-        applies.then_some(rule)
+                    .is_ok_and(|all| all.iter().all(|it| self.rule.subject.contains(it))))
     }
 }
 
@@ -174,7 +187,8 @@ impl Anchors {
         })
     }
 
-    /// Refuses an identity from `added` if two callers claim the certificate, or if it takes another caller's name.
+    /// Refuses an identity from `added` if two callers claim the certificate, if it takes another caller's name, or if
+    /// the certificate is that of a removed caller.
     pub(super) fn check_added(
         &self,
         identity: Identity,
@@ -184,6 +198,13 @@ impl Anchors {
         let (parsed, anchors) = (parse(certificate)?, || self.list().iter().filter(|it| it.name() == identity.anchor));
         let matching = added.iter().filter(|it| anchors().any(|anchor| it.rule_for(anchor, &parsed).is_some()));
         let (named, groups): (Vec<_>, Vec<_>) = matching.partition(|it| it.rule.system.is_some());
+        // An operator who has added a caller by its certificate means that very one.
+        if !named.iter().any(|it| it.is_whole_subject)
+            && added.iter().any(|it| anchors().any(|anchor| it.keeps_out(anchor, &parsed)))
+        {
+            return Err(IdentityError::OfRemovedCaller { serial: identity.serial });
+        }
+        let present = added.iter().filter(|it| it.removed_s.is_none());
         let has_name = |rule: &IdentityRule| {
             [
                 (&rule.country, &identity.country),
@@ -196,7 +217,7 @@ impl Anchors {
         };
         let what = match (named.len(), groups.len()) {
             (1, _) => return Ok(identity),
-            (0, 1) if !self.file_rules().chain(added.iter().map(|it| &it.rule)).any(has_name) => return Ok(identity),
+            (0, 1) if !self.file_rules().chain(present.map(|it| &it.rule)).any(has_name) => return Ok(identity),
             (0, 1) => "the name of another caller",
             _ => "the conditions of several added callers",
         };

@@ -71,7 +71,13 @@ impl RecentCallers {
             it.lifetime_s = parsed.validity().not_after.timestamp() - parsed.validity().not_before.timestamp();
         }
         let is_new = if result.is_ok() { it.identity.is_none() } else { it.identity.is_none() && it.refusals == 0 };
-        it.is_locked_out = !matches!(result, Ok(_) | Err(IdentityError::Revoked { .. } | IdentityError::Denied { .. }));
+        it.is_locked_out = !matches!(
+            result,
+            Ok(_)
+                | Err(IdentityError::Revoked { .. }
+                    | IdentityError::OfRemovedCaller { .. }
+                    | IdentityError::Denied { .. })
+        );
         match result {
             Ok(identity) => (it.identity, it.admitted_s) = (Some(identity.clone()), now.as_secs() as i64),
             Err(error) => {

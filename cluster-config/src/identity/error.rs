@@ -57,6 +57,15 @@ pub enum IdentityError {
         /// Of the certificate, or of an intermediate one.
         serial: String,
     },
+    /// It became valid before the caller that it fits was removed.
+    #[error(
+        "certificate {serial} may be that of a removed caller, because it became valid before the removal; have a new \
+         one issued, or admit this one with 'alertctl caller change --certificate'"
+    )]
+    OfRemovedCaller {
+        /// Of the certificate.
+        serial: String,
+    },
     /// A part of the subject is missing, repeated or of the wrong form.
     #[error(
         "the subject of certificate {serial} has {what}; reissue it, or correct the CA's identity rules or the added callers"

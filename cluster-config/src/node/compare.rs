@@ -35,7 +35,7 @@ impl NodeConfig {
             SHARED.iter().any(|it| name.starts_with(it)) && !(name.starts_with("backup.") && self.backup.is_unused())
         });
         all.extend(
-            self.backup.store.iter().map(|_| ("backup.retention_days".into(), self.backup.days_kept().to_string())),
+            self.backup.store().iter().map(|_| ("backup.retention_days".into(), self.backup.days_kept().to_string())),
         );
         all
     }

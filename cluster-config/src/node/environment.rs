@@ -111,7 +111,13 @@ mod tests {
         ];
         let NodeConfig { node, listen, tls, .. } = parse(&variables, None).unwrap();
         assert_eq!(
-            (node.id, &*node.name, &*node.data_centre, listen.ops.port(), &*tls.deny_serials[0]),
+            (
+                node.id,
+                &*node.name,
+                &*node.data_centre,
+                crate::host_and_port(&listen.ops).unwrap().1,
+                &*tls.deny_serials[0]
+            ),
             (7, "7", "lon", 9, "0a")
         );
         for (name, value, named) in

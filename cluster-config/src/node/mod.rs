@@ -17,7 +17,7 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
-pub use backup::BackupSection;
+pub use backup::{BackupSection, NO_STORE};
 pub use environment::Environment;
 pub use live_source::LiveSourceTls;
 pub use raft_times::RaftTimes;

@@ -31,8 +31,9 @@ settings! {
         client: SocketAddr;
         /// For other nodes only (gRPC).
         raft: SocketAddr;
-        /// Liveness, readiness and metrics: plain HTTP, no personal data. Do not expose it outside the data centre.
-        ops: SocketAddr;
+        /// Liveness, readiness and metrics: plain HTTP, no personal data. Do not expose it outside the data centre. Its
+        /// host may be a name of this machine.
+        ops: String;
         /// The HTTP/JSON API: HTTPS with the same certificates as the client port. If unset: the API is off.
         http: Option<SocketAddr>, example "\"0.0.0.0:7105\"";
     }
@@ -189,7 +190,7 @@ settings! {
         /// Identity rules. The first rule whose `subject` attributes and SAN `uri` match a certificate sets its
         /// `country`, `authority`, `system` or `role`. The rest comes from C, O, CN and OU. See docs/certificates.md.
         identities: Option<Vec<IdentityRule>>,
-            example "[{ subject = [\"O=National Crime Agency\"], authority = \"nca\", role = \"bureau\" }]";
+            example "[{ subject = [\"O=National Crime Agency\", \"CN=bureau\"], authority = \"nca\", role = \"bureau\" }]";
     }
 }
 
@@ -226,9 +227,9 @@ settings! {
         /// While no quorum is reachable, serve reads from this node's local state and mark the responses accordingly.
         /// Applies to United Kingdom callers that set no read level or the session level, and never to partners.
         local_without_quorum: bool = false;
-        /// Pad response times for United Kingdom callers to multiples of 5 ms, as is always done for partners. Timing
-        /// then reveals nothing about open alerts that are restricted to other authorities, suspended or blocked. Each
-        /// read takes at least 5 ms. Covert alerts do not affect response times with either setting.
+        /// Pad response times to multiples of 5 ms for the roles that see covert alerts, as is always done for partners
+        /// and search-open. Timing then reveals nothing about open alerts that are restricted to other authorities,
+        /// suspended or blocked. Each read takes at least 5 ms. Covert alerts never affect response times.
         national_answers_in_steps: bool = false;
         /// Staleness bound for searches when the caller sets none, in milliseconds.
         bounded_default_ms: u64 = 1_000, 10 to 1_000;
@@ -272,7 +273,7 @@ pub(super) fn sample() -> NodeConfig {
         listen: ListenSection {
             client: address(7100),
             raft: address(7101),
-            ops: SocketAddr::from(([127, 0, 0, 1], 7102)),
+            ops: "node1.alerts.example:7102".into(),
             http: None,
         },
         advertise: AdvertiseSection {
@@ -281,7 +282,11 @@ pub(super) fn sample() -> NodeConfig {
         },
         cluster: ClusterSection::default(),
         storage: StorageSection::default(),
-        backup: super::BackupSection::default(),
+        backup: super::BackupSection {
+            recipients: Some(texts(&["age1..."])),
+            store: Some("/srv/alert-backups".into()),
+            ..Default::default()
+        },
         raft: RaftSection::default(),
         tls: TlsSection {
             certificate: Some(tls("node.pem")),

@@ -63,8 +63,17 @@ fn names(config: &NodeConfig, faults: &mut Vec<Fault>) {
 fn addresses(config: &NodeConfig, faults: &mut Vec<Fault>) {
     let listen = &config.listen;
     let mut taken: BTreeMap<SocketAddr, &str> = BTreeMap::new();
-    let required = [("listen.client", listen.client), ("listen.raft", listen.raft), ("listen.ops", listen.ops)];
-    for (path, address) in required.into_iter().chain(listen.http.map(|address| ("listen.http", address))) {
+    let ops = listen.ops.parse().ok();
+    if ops.is_none() {
+        faults.extend(host_and_port(&listen.ops).err().map(|message| Fault::at("listen.ops", message)));
+    }
+    let all = [
+        ("listen.client", Some(listen.client)),
+        ("listen.raft", Some(listen.raft)),
+        ("listen.ops", ops),
+        ("listen.http", listen.http),
+    ];
+    for (path, address) in all.into_iter().filter_map(|(path, address)| Some((path, address?))) {
         if address.port() == 0 {
             faults.push(Fault::at(path, "port 0 would change at each start; set a fixed port"));
         } else if let Some(other) = taken.insert(address, path) {
@@ -203,9 +212,12 @@ fn tls(config: &NodeConfig, faults: &mut Vec<Fault>) {
 
 fn plaintext_addresses(config: &NodeConfig, faults: &mut Vec<Fault>) {
     let listen = &config.listen;
-    for (path, address) in [("listen.client", listen.client), ("listen.raft", listen.raft), ("listen.ops", listen.ops)]
-    {
-        if !address.ip().is_loopback() {
+    for (path, address) in [
+        ("listen.client", listen.client.to_string()),
+        ("listen.raft", listen.raft.to_string()),
+        ("listen.ops", listen.ops.clone()),
+    ] {
+        if host_and_port(&address).is_ok_and(|(host, _)| !is_loopback(host)) {
             let message = format!("{address} is not a loopback address, which tls.plaintext = true requires");
             faults.push(Fault::at(path, message));
         }

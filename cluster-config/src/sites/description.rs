@@ -63,6 +63,11 @@ pub struct Node {
     pub host: String,
     #[serde(default)]
     pub read_replica: bool,
+    /// The host of its ops port; `None` = `host`.
+    pub ops_host: Option<String>,
+    /// They replace those of all nodes.
+    #[serde(default)]
+    pub settings: toml::Table,
     #[serde(skip)]
     pub name: String,
 }
@@ -122,7 +127,8 @@ impl Target {
                     let read_replica = id > 100;
                     let name = format!("{release}{}-{id}", if read_replica { "-replica" } else { "" });
                     let host = format!("{name}.{release}-nodes.{namespace}.svc.{cluster_domain}");
-                    Node { id, site: "unknown".into(), host, read_replica, name }
+                    let (ops_host, settings) = Default::default();
+                    Node { id, site: "unknown".into(), host, read_replica, ops_host, settings, name }
                 };
                 (1..=u64::from(*voters)).chain(101..101 + u64::from(*read_replicas)).map(pod).collect()
             }

@@ -128,17 +128,17 @@ fn write_nodes(
                 config.advertise.client = Some(plan.address(host, 0));
             }
             let tls = NodeTls::open(&config).map_err(|error| format!("{}\n{TO_REPLACE}", explain(&error)))?.current();
-            tls.faults().iter().try_for_each(|fault| Err(explain(fault)))?;
-            warnings.extend(tls.cas.iter().filter_map(|it| it.sibling_warning.clone()).map(named));
+            let chains = tls.cas.iter().filter_map(|it| it.sibling_warning.as_ref());
+            tls.faults().iter().chain(chains).try_for_each(|fault| Err(explain(fault)))?;
             credentials.copy_to(&directory.join("tls/node"))?;
         }
         if shared.is_none() {
             let trust = Trust::open(&config.tls, &History::default()).map_err(|error| explain(&error))?;
-            trust.faults().iter().try_for_each(|fault| Err(explain(fault)))?;
+            let chains = trust.cas().into_iter().filter_map(|it| it.sibling_warning);
+            trust.faults().iter().cloned().chain(chains).try_for_each(|fault| Err(explain(&fault)))?;
             let recorded = issued.advance_crls(&config.tls).map_err(|error| explain(&error))?;
             recorded.exposures().iter().try_for_each(|exposure| Err(explain(exposure)))?;
-            let chains = trust.cas().into_iter().filter_map(|it| it.sibling_warning);
-            warnings.extend(chains.chain(recorded.warnings()).chain(trust.delta_warnings()).map(named));
+            warnings.extend(recorded.warnings().into_iter().chain(trust.delta_warnings()).map(named));
             shared = Some(trust);
         }
     }

@@ -37,16 +37,17 @@ pub fn options(plan: &Plan) -> Vec<String> {
 }
 
 /// It leaves out the nodes at ports.
-fn balancer_config(plan: &Plan, package: &Package, host: &str) -> String {
+fn balancer_config(plan: &Plan, host: &str) -> String {
     let ports = |host: &str| haproxy::Ports { grpc: plan.address(host, 0), http: Some(plan.address(host, 5)) };
-    let server = |it: &Node| haproxy::Server {
-        name: it.name.clone(),
-        ports: ports(&it.host),
-        check_port: package.port.saturating_add(2),
-    };
+    let server =
+        |it: &Node| haproxy::Server { name: it.name.clone(), ports: ports(&it.host), ops: plan.ops_address(it) };
     // Only on loopback is the balancer's own address certain to be one of its machine.
-    let interface = if host.parse().is_ok_and(|it: IpAddr| it.is_loopback()) { host } else { "*" };
-    haproxy::config(&ports(interface), &Vec::from_iter(plan.nodes.iter().filter(|it| !plan.is_at_port(it)).map(server)))
+    let front = match host.parse::<IpAddr>() {
+        Ok(ip) if ip.is_loopback() => ports(host),
+        Ok(IpAddr::V6(_)) => ports("::"),
+        _ => ports("*"),
+    };
+    haproxy::config(&front, &Vec::from_iter(plan.nodes.iter().filter(|it| !plan.is_at_port(it)).map(server)))
 }
 
 pub fn write(plan: &Plan, package: &Package, out: &Path, staging: &Path) -> Result<String> {
@@ -77,7 +78,7 @@ pub fn write(plan: &Plan, package: &Package, out: &Path, staging: &Path) -> Resu
     let mut next =
         format!("Copy each directory in {}/nodes to its machine, and run its script 'install' as root.", out.display());
     if let Some(host) = &plan.sites.load_balancer {
-        super::write(&staging.join(haproxy::FILE), balancer_config(plan, package, host))?;
+        super::write(&staging.join(haproxy::FILE), balancer_config(plan, host))?;
         next += &format!("\n{} is for the load balancer.", out.join(haproxy::FILE).display());
     }
     Ok(next)

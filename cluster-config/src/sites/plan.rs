@@ -17,7 +17,7 @@ use super::{
 use crate::{
     ClientConfig, Config, NodeConfig,
     identity::{IdentityRule, parse_certificate, roles},
-    node::ClientCa,
+    node::{ClientCa, NO_STORE},
     officer_policy::PolicyFile,
     signing_request::{CALLER_FILES, common_name},
     tls::{read_certificates, to_pem},
@@ -28,6 +28,9 @@ pub const CLUSTER_CA: &str = CALLER_FILES[2];
 pub const CALLER_CA_PREFIX: &str = "ca-of-";
 pub const TOKEN_KEY: &str = "token.key";
 pub const OFFICER_POLICY: &str = "officers.toml";
+
+/// The sections in which one node may differ from the others.
+const OWN_SECTIONS: [&str; 3] = ["storage", "limits", "log"];
 
 pub struct Plan {
     pub sites: Sites,
@@ -147,13 +150,16 @@ impl Plan {
     fn add_settings(&mut self) -> Result<()> {
         let mut settings = self.sites.settings.clone();
         let backup = settings.get_mut("backup").and_then(Value::as_table_mut).filter(|it| it.contains_key("store"));
-        let backup = backup.ok_or("settings.backup.store is required")?;
+        let backup = backup.ok_or(
+            "settings.backup.store is required; set it to \"none\" to run without backups and an audit archive",
+        )?;
         let store = backup["store"].clone();
         backup.entry("audit_store").or_insert(store);
         for key in ["store", "audit_store"] {
             let store = backup[key].as_str().unwrap_or_default();
-            let is_shared =
-                store.contains("://") || store.starts_with('/') && matches!(self.target, Target::Package(_));
+            let is_shared = store == NO_STORE
+                || store.contains("://")
+                || store.starts_with('/') && matches!(self.target, Target::Package(_));
             require(
                 is_shared,
                 format!("settings.backup.{key} must be in S3 or Azure or, for the package, an absolute path"),
@@ -161,7 +167,9 @@ impl Plan {
         }
         let keys = |name| backup.get(name).and_then(Value::as_array).cloned();
         let for_backups = keys("recipients").unwrap_or_default();
-        if keys("audit_recipients").is_none_or(|all| all.iter().all(|it| for_backups.contains(it))) {
+        if backup["audit_store"].as_str() != Some(NO_STORE)
+            && keys("audit_recipients").is_none_or(|all| all.iter().all(|it| for_backups.contains(it)))
+        {
             self.warnings.push(
                 "auditors would need a key that also opens the backups; add a key of their own to \
                  settings.backup.audit_recipients"
@@ -310,10 +318,13 @@ impl Plan {
         if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
     }
 
+    pub fn ops_address(&self, node: &Node) -> String {
+        self.address(node.ops_host.as_ref().unwrap_or(&node.host), 2)
+    }
+
     /// The options of `alertd` for both targets. The shared files are in `directory`.
     pub fn options(&self, directory: &str) -> Vec<(&'static str, Option<String>)> {
-        let mut all =
-            vec![("await-load", None), ("bar-removed", None), ("home-country", Some(self.sites.country.clone()))];
+        let mut all = vec![("home-country", Some(self.sites.country.clone()))];
         // Long enough that the handshakes cost little.
         all.push(("connection-age-s", Some("120".into())));
         if self.sites.officer_policy.is_some() {
@@ -330,11 +341,20 @@ impl Plan {
             Ok(IpAddr::V6(_)) => "::",
             _ => "0.0.0.0",
         };
-        let [client, raft, ops, http] = [0, 1, 2, 5].map(|offset| self.address(interface, offset));
+        let ([client, raft, http], ops) =
+            ([0, 1, 5].map(|offset| self.address(interface, offset)), self.ops_address(node));
         let [for_clients, for_nodes] = [0, 1].map(|offset| self.address(&node.host, offset));
         let voters =
             Vec::from_iter(self.nodes.iter().filter(|it| !it.read_replica).map(|it| self.address(&it.host, 1)));
         let (id, name, site, mut config) = (node.id as i64, &*node.name, &*node.site, self.shared.clone());
+        for (name, keys) in node.settings.clone() {
+            require(
+                OWN_SECTIONS.contains(&&*name),
+                format!("a node's own settings take only {}", OWN_SECTIONS.join(", ")),
+            )?;
+            let section = config.entry(&name).or_insert(Table::new().into()).as_table_mut();
+            section.ok_or(format!("settings.{name} must be a table"))?.extend(keys.try_into::<Table>()?);
+        }
         merge(
             &mut config,
             toml! {

@@ -16,7 +16,7 @@ use super::{
 use crate::{
     NodeConfig,
     dev_ca::DevCa,
-    dev_cluster::{DevCluster, DevFiles, DevNode, RUN_BY},
+    dev_cluster::{DevCluster, DevFiles, DevNode, LOADED, RUN_BY},
     identity::roles,
 };
 
@@ -29,7 +29,7 @@ const CLUSTER_CA: &str = "ca/cluster.pem";
 pub enum Options {
     /// The nodes then need `cluster.initial_members`, and a bureau must declare the store loaded.
     All,
-    /// Only the one that lets operators add callers.
+    /// Only the one that lets operators add callers. The store counts as loaded.
     CallerRoles,
 }
 
@@ -101,7 +101,10 @@ impl<'a> Rehearsal<'a> {
         self.issue(&node.name(), node.hosts())?;
         let path = self.cluster.write_node_config(node, tls)?;
         let mut options = package::options(&self.plan);
-        options.retain(|it| self.options == Options::All || it.starts_with("--caller-roles"));
+        if self.options == Options::CallerRoles {
+            options.retain(|it| it.starts_with("--caller-roles"));
+            options.push(LOADED.into());
+        }
         write(&path.with_extension("options"), options.concat())?;
         Ok(path)
     }

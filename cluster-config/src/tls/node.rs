@@ -257,7 +257,8 @@ impl NodeTlsSet {
 
         let client_port = server_config(key.clone(), client_anchors.clone())?;
         let mut http_port = client_port.clone();
-        http_port.alpn_protocols.push(ALPN_HTTP1.to_vec());
+        // Common HTTP/2 clients fail their calls in flight on a GOAWAY, so a client that offers both gets HTTP/1.1.
+        http_port.alpn_protocols.insert(0, ALPN_HTTP1.to_vec());
 
         Ok(Self {
             client_port: Arc::new(client_port),

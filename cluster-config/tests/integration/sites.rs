@@ -69,7 +69,10 @@ impl Workspace {
     /// Uses the sample with all its nodes and callers, and with one replacement.
     fn generate(&self, from: &str, to: &str) -> Result<String, String> {
         let text = sites::SAMPLE.replace("_recipients = []", "_recipients = ['age1b']").replace("# {", "{");
-        let text = String::from_iter(text.split_inclusive('\n').filter(|line| !line.contains("dover")));
+        let text = String::from_iter(
+            text.split_inclusive('\n').filter(|line| !line.contains("dover") && !line.contains("hull")),
+        );
+        let text = text.replace("\nown_keys", "\n# own_keys");
         let text = text.replace("recipients = []", "recipients = ['age1a']");
         fs::write(self.path("sites.toml"), text.replacen(from, to, 1)).unwrap();
         sites::generate(&self.path("sites.toml"), &self.path("out")).map_err(|error| error.to_string())
@@ -353,12 +356,12 @@ fn callers_get_pem_files_that_start_with_their_own_certificate() {
 }
 
 #[test]
-fn a_ca_file_that_trusts_sibling_cas_is_reported_once() {
+fn a_ca_file_that_trusts_sibling_cas_is_refused() {
     let (workspace, root) = (Workspace::in_service(), DevCa::root("root").unwrap());
     let chain = [root.intermediate("issuing", 2).unwrap().certificate_pem(), root.certificate_pem()].concat();
     fs::write(workspace.path("chain.pem"), chain).unwrap();
     assert!(!workspace.generate("", "").unwrap().contains("Warning"));
-    assert_eq!(workspace.generate("fr.pem", "chain.pem").unwrap().matches("chain.pem: is a chain file").count(), 1);
+    assert_eq!(workspace.generate("fr.pem", "chain.pem").unwrap_err().matches("chain.pem: is a chain file").count(), 1);
 }
 
 #[test]
@@ -472,6 +475,19 @@ fn holders_make_their_own_keys_and_renew_with_the_same_command() {
 }
 
 #[test]
+fn the_ops_port_is_on_the_nodes_own_address_unless_it_names_another() {
+    let workspace = Workspace::in_service();
+    let own = r#"host = "alerts2.example", ops_host = "10.2.0.2", settings.storage.block_cache_mib = 64"#;
+    workspace.generate(r#"host = "alerts2.example""#, own).unwrap();
+    let [first, second] =
+        [1, 2].map(|id| NodeConfig::load(&workspace.path(&format!("out/nodes/node{id}/node.toml"))).unwrap());
+    assert_eq!([first.listen.ops, second.listen.ops], ["alerts1.example:7102", "10.2.0.2:7102"]);
+    assert_eq!([first.storage.block_cache_mib, second.storage.block_cache_mib], [512, 64]);
+    let error = workspace.generate(r#"host = "alerts2.example""#, &own.replace("storage", "raft")).unwrap_err();
+    assert!(error.contains("a node's own settings take only"), "{error}");
+}
+
+#[test]
 fn the_load_balancers_file_has_every_node_but_a_replica_at_a_site_of_its_own() {
     let workspace = Workspace::new();
     workspace.generate("# load_balancer", "load_balancer").unwrap();
@@ -480,7 +496,11 @@ fn the_load_balancers_file_has_every_node_but_a_replica_at_a_site_of_its_own() {
     let file = workspace.read("out/haproxy.cfg");
     for node in 1..=4 {
         let config = NodeConfig::load(&workspace.path(&format!("out/nodes/node{node}/node.toml"))).unwrap();
-        let line = format!("server node{node} {} check port {}", config.client_address(), config.listen.ops.port());
+        let line = format!(
+            "server node{node} {} check port {}",
+            config.client_address(),
+            config.listen.ops.rsplit_once(':').unwrap().1
+        );
         assert!(file.contains(&line), "{line}\n{file}");
     }
     let moved = workspace.read("sites.toml").replace(r#"id = 4, site = "lon""#, r#"id = 4, site = "dover""#);

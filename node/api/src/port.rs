@@ -12,7 +12,10 @@ use std::{
     hash::{BuildHasher, BuildHasherDefault, DefaultHasher},
     io,
     pin::pin,
-    sync::OnceLock,
+    sync::{
+        OnceLock,
+        atomic::{AtomicBool, Ordering},
+    },
     time::Duration,
 };
 
@@ -27,7 +30,10 @@ use alert_runtime::{
     seam::{Listener, low_priority_runtime, requeued},
 };
 use futures::{FutureExt, TryFutureExt};
-use http::{HeaderValue, Request, Response, Version, header::CONNECTION};
+use http::{
+    HeaderValue, Request, Response, Version,
+    header::{CONNECTION, USER_AGENT},
+};
 use hyper::{body::Incoming, service::service_fn};
 use hyper_util::{
     rt::{TokioIo, TokioTimer},
@@ -112,11 +118,15 @@ async fn serve_connection<S: Routes + Clone + Send + Sync + 'static>(
     stream: PeerStream,
 ) {
     let (peer, opened_at, first) = (stream.rider().peer.clone(), Instant::now(), OnceLock::new());
+    let fails_on_goaway = AtomicBool::new(false);
     // These roles ask about this very node, above all when it does not serve.
     let may_move = !matches!(peer.0.caller.role, Role::Operator | Role::Auditor);
     let (aged, streams, is_padded) = (CancellationToken::new(), Streams::default(), api.pads(&peer.0.caller));
     let service = service_fn(|mut request: Request<Incoming>| {
-        let (version, _) = first.get_or_init(|| (request.version(), request.uri().authority().cloned()));
+        let (version, _) = first.get_or_init(|| {
+            fails_on_goaway.store(is_plain_tonic(&request), Ordering::Relaxed);
+            (request.version(), request.uri().authority().cloned())
+        });
         let is_http1 = *version < Version::HTTP_2;
         let health = (is_http1 && may_move).then(|| api.health().clone());
         let is_aged = is_http1 && aged.is_cancelled();
@@ -168,7 +178,8 @@ async fn serve_connection<S: Routes + Clone + Send + Sync + 'static>(
             sleep(STAY.1).await;
         }
         let (version, authority) = first.get().expect("it was awaited");
-        if !authority.as_ref().is_some_and(|it| is_own_address(&api, it.as_str())) {
+        let is_direct = authority.as_ref().is_some_and(|it| is_own_address(&api, it.as_str()));
+        if !is_direct && !fails_on_goaway.load(Ordering::Relaxed) {
             aged.cancel();
             if *version == Version::HTTP_2 {
                 return;
@@ -207,6 +218,12 @@ async fn serve_connection<S: Routes + Clone + Send + Sync + 'static>(
     if let Err(error) = result {
         tracing::debug!(%error, "a caller's connection failed");
     }
+}
+
+/// Unlike other gRPC libraries and our client, a tonic channel does not resend a call that meets a GOAWAY.
+fn is_plain_tonic(request: &Request<Incoming>) -> bool {
+    let agent = request.headers().get(USER_AGENT).and_then(|it| it.to_str().ok()).unwrap_or_default();
+    agent.contains("tonic/") && !agent.starts_with("alert-client")
 }
 
 /// From three to five quarters of `age`, so that connections that opened together do not close together.

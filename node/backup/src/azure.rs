@@ -1,13 +1,17 @@
 //! Builds the client of Azure Blob Storage. The location names the source of the credentials, and holds no secret.
 
+mod container;
+
 use std::{fs, path::PathBuf};
 
 use object_store::{
+    ClientOptions,
     azure::{AzureConfigKey as Key, MicrosoftAzure, MicrosoftAzureBuilder},
     path::Path,
 };
 use reqwest::Url;
 
+pub(crate) use self::container::Container;
 use crate::{
     Error,
     http::{self, Variables},
@@ -70,16 +74,26 @@ impl Location {
 
     /// Reads the credentials and builds a client. It sends no request.
     pub fn client(&self, variables: &Variables) -> Result<MicrosoftAzure, Error> {
-        let options = http::options(&self.endpoint, variables);
         let builder = MicrosoftAzureBuilder::new()
             .with_account(&self.account)
             .with_container_name(&self.container)
             .with_endpoint(self.endpoint.as_str().trim_end_matches('/').into())
-            .with_client_options(options.with_no_system_certificates(self.endpoint.scheme() == "http"))
+            .with_client_options(self.options(variables))
             .with_retry(http::retries());
         let settings = self.credential_settings(variables).map_err(Error::Invalid)?;
         let builder = settings.into_iter().fold(builder, |builder, (key, value)| builder.with_config(key, value));
         builder.build().map_err(|error| Error::Invalid(format!("failed to set up the Azure client: {error}")))
+    }
+
+    fn options(&self, variables: &Variables) -> ClientOptions {
+        http::options(&self.endpoint, variables).with_no_system_certificates(self.endpoint.scheme() == "http")
+    }
+
+    pub fn container(&self, client: &MicrosoftAzure, variables: &Variables) -> Container {
+        let mut url = self.endpoint.clone();
+        url.path_segments_mut().expect("an HTTP URL has a path").pop_if_empty().push(&self.container);
+        let (account, prefix, options) = (self.account.clone(), self.prefix.clone(), self.options(variables));
+        Container { url, account, prefix, options, credentials: client.credentials().clone() }
     }
 
     /// The type is always set. Otherwise `object_store` would fall back on the instance metadata service.

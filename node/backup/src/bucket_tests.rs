@@ -21,6 +21,10 @@ const EXPIRY: &str = "2999-01-01T00:00:00Z";
 struct State {
     objects: BTreeMap<String, Vec<u8>>,
     cold: BTreeSet<String>,
+    /// The objects that a retention policy protects.
+    locked: BTreeSet<String>,
+    /// Azure lists a deleted blob with this many days left.
+    soft_delete_days: Option<u64>,
     /// The head of each request, in lower case.
     requests: Vec<String>,
 }
@@ -47,6 +51,17 @@ impl State {
                  </Credentials></AssumeRoleWithWebIdentityResult></R>"
             ),
             ("POST", "/tenant/oauth2/v2.0/token") => r#"{"access_token": "of-workload", "expires_in": 3600}"#.into(),
+            ("GET", "/bucket") if query.contains_key("include") => {
+                let blob = |days| {
+                    let properties =
+                        format!("<Properties><RemainingRetentionDays>{days}</RemainingRetentionDays></Properties>");
+                    format!("<Blob><Name>{}</Name><Deleted>true</Deleted>{properties}</Blob>", query["prefix"])
+                };
+                let blobs = self.soft_delete_days.map(blob).unwrap_or_default();
+                format!(
+                    "\u{feff}<?xml version=\"1.0\"?><EnumerationResults><Blobs>{blobs}</Blobs></EnumerationResults>"
+                )
+            }
             ("GET", "/bucket") => {
                 let listed = self.objects.keys().filter(|it| it.starts_with(&query["prefix"])).map(|key| {
                     format!("<Contents><Key>{key}</Key><Size>1</Size><LastModified>{EXPIRY}</LastModified></Contents>")
@@ -57,6 +72,9 @@ impl State {
                 let body = String::from_utf8(body).unwrap();
                 let deleted = body.split("<Key>").skip(1).map(|rest| {
                     let key = rest.split_once('<').unwrap().0;
+                    if self.locked.contains(key) {
+                        return format!("<Error><Key>{key}</Key><Code>Locked</Code><Message>young</Message></Error>");
+                    }
                     self.objects.remove(key);
                     self.cold.remove(key);
                     format!("<Deleted><Key>{key}</Key></Deleted>")
@@ -288,4 +306,44 @@ async fn requests_go_through_the_proxy_unless_their_host_is_exempt() {
         with_keys(&fixture, &direct.url, &pairs).put(object, vec![1]).await.unwrap();
         assert!(server.state().objects.contains_key(object), "{object}");
     }
+}
+
+#[tokio::test]
+async fn a_refused_deletion_fails_no_backup_and_retention_deletes_the_rest() {
+    let (mock, fixture) = bucket();
+    mock.state().locked.extend(["pending/day-1.json", "pending/day-9.json", "backups/day-2.json"].map(String::from));
+    let (first, _) = fixture.write(1, &[b"one"]).await;
+    fixture.write(2, &[b"two"]).await;
+    let (newest, _) = fixture.write(9, &[b"nine"]).await;
+    let error = fixture.store.prune(&newest).await.unwrap_err();
+    assert!(error.to_string().contains("failed to delete"), "{error}");
+    assert!(!mock.state().objects.keys().any(|it| it.contains(&first.files[0].id) || it == "backups/day-1.json"));
+    mock.state().locked.remove("backups/day-2.json");
+    assert_eq!(fixture.store.prune(&newest).await.unwrap().backups, 1);
+    assert_eq!(fixture.problems(&newest).await, [""; 0]);
+}
+
+#[tokio::test]
+async fn one_probe_is_deleted_again_until_the_store_allows_it() {
+    let (mock, fixture) = bucket();
+    mock.state().locked.insert("probes/5".into());
+    for now_ms in [5, 6] {
+        assert_eq!(fixture.store.probe_deletion(now_ms).await.unwrap(), Deletion::Refused { written_ms: 5 });
+    }
+    mock.state().locked.clear();
+    assert_eq!(fixture.store.probe_deletion(7).await.unwrap(), Deletion::Final);
+    assert!(mock.state().objects.is_empty());
+}
+
+#[tokio::test]
+async fn a_soft_delete_shows_with_its_remaining_days() {
+    let (mock, fixture) = bucket();
+    fs::write(fixture.path("azure"), "AccountKey=a2V5").unwrap();
+    let location =
+        format!("azure://police/bucket/uk?credentials={}&endpoint={}", fixture.path("azure").display(), mock.url);
+    let container = Store::open_with(&location, &S3Options::default(), &variables(&[])).unwrap().container.unwrap();
+    assert_eq!(container.days_kept("probes/5", false).await.unwrap(), None);
+    mock.state().soft_delete_days = Some(6);
+    assert_eq!(container.days_kept("probes/5", false).await.unwrap(), Some(6));
+    assert!(mock.saw("prefix=uk%2fprobes%2f5") && mock.saw("authorization: sharedkey police:"));
 }

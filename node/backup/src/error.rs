@@ -30,7 +30,8 @@ impl Error {
     pub fn unverified(what: &str) -> Self {
         Self::Invalid(format!(
             "{what} is not signed with this node's token key, so it may be forged: list the cluster's present and \
-             earlier keys in the file tls.token_key, one per line, or pass '--signatures ignore' if that key is lost"
+             earlier keys in the file tls.token_key, one per line, or pass '--signatures ignore' if that key is lost \
+             or the backup is of release 0.2.0"
         ))
     }
 

@@ -45,4 +45,5 @@ pub use s3::S3Options;
 pub use safety::Safety;
 pub use signature::{Signed, SigningKey};
 pub use store::Store;
+pub use versions::Deletion;
 pub use write::{Source, Written};

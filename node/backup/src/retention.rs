@@ -35,8 +35,11 @@ impl Store {
         // piece that is in use appears in one of the two lists of indexes.
         let pieces = self.pieces().await?;
         let segments = self.list(LOG).await?;
-        let pending = self.indexes(PENDING).await?;
+        let mut pending = self.indexes(PENDING).await?;
         let complete = self.indexes(BACKUPS).await?;
+        // The pending index of a complete backup holds no personal data, and a store may refuse to delete it yet.
+        let finished = pending.backups.extract_if(.., |it| complete.backups.iter().any(|done| done.id == it.id));
+        let _ = self.delete(finished.map(|it| index_name(PENDING, &it.id)).collect()).await;
 
         // The catalogue has the oldest state first, so each node's last entry wins.
         let mut days = BTreeMap::new();
@@ -80,7 +83,8 @@ impl Store {
                 }
             }
         }
-        self.delete(expired).await?;
+        // A refusal must not keep the data that the store does let go.
+        let deleted = self.delete(expired).await;
         if let Some(reason) = pending.unreadable.first().or(complete.unreadable.first()) {
             return Err(Error::Corrupt(format!("retention deletes no data until this index is removed: {reason}")));
         }
@@ -96,7 +100,7 @@ impl Store {
         pruned.pieces = unused.len();
         let is_unused = |segment: &Segment| oldest_kept.get(&segment.epoch).is_none_or(|it| segment.last_index <= *it);
         unused.extend(segments.into_iter().filter_map(Segment::parse).filter(is_unused).map(|segment| segment.name));
-        self.delete(unused).await?;
+        let deleted = deleted.and(self.delete(unused).await);
         if let Some(directory) = self.directory.clone() {
             let remove = move || {
                 let epochs = fs::read_dir(directory.join(LOG)).into_iter().flatten().flatten().map(|it| it.path());
@@ -115,7 +119,7 @@ impl Store {
                 newest.id
             )));
         }
-        Ok(pruned)
+        deleted.map(|()| pruned)
     }
 }
 

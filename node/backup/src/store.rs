@@ -25,6 +25,8 @@ pub(crate) const PIECES: &str = "pieces";
 pub struct Store {
     pub(crate) objects: Arc<dyn ObjectStore>,
     location: String,
+    /// Set if the store is in Azure.
+    pub(crate) container: Option<Arc<azure::Container>>,
     /// The root, if the store is a directory.
     pub(crate) directory: Option<PathBuf>,
     /// See [`Store::with_cache`].
@@ -83,6 +85,7 @@ impl Store {
     }
 
     pub(crate) fn open_with(location: &str, options: &S3Options, variables: &Variables) -> Result<Self, Error> {
+        let mut container = None;
         let (objects, directory): (Arc<dyn ObjectStore>, _) = match Location::parse(location)? {
             Location::Directory(path) => {
                 let missing = || Error::NotFound(format!("{location} is not a directory"));
@@ -92,9 +95,21 @@ impl Store {
             Location::S3 { bucket, prefix } => {
                 (Arc::new(PrefixStore::new(s3::client(bucket, options, variables)?, prefix)), None)
             }
-            Location::Azure(azure) => (Arc::new(PrefixStore::new(azure.client(variables)?, azure.prefix)), None),
+            Location::Azure(azure) => {
+                let client = azure.client(variables)?;
+                container = Some(azure.container(&client, variables).into());
+                (Arc::new(PrefixStore::new(client, azure.prefix)), None)
+            }
         };
-        Ok(Self { objects, location: location.to_owned(), directory, cache: None, notify: None, is_simulated: false })
+        Ok(Self {
+            objects,
+            location: location.to_owned(),
+            container,
+            directory,
+            cache: None,
+            notify: None,
+            is_simulated: false,
+        })
     }
 
     /// True if the credentials of this location come from the cloud's identity service, and renew themselves.
@@ -119,6 +134,7 @@ impl Store {
         Self {
             objects,
             location: "the simulated store".into(),
+            container: None,
             directory: None,
             cache: None,
             notify: None,
@@ -239,11 +255,21 @@ impl Store {
 
     /// As [`Store::list`], without the names up to `offset`.
     pub(crate) async fn list_after(&self, folder: &str, offset: Option<&str>) -> Result<Vec<String>, Error> {
+        self.list_first(folder, offset, usize::MAX).await
+    }
+
+    /// As [`Store::list_after`], but at most `count` names. A bucket returns the first ones, and a directory any.
+    pub(crate) async fn list_first(
+        &self,
+        folder: &str,
+        offset: Option<&str>,
+        count: usize,
+    ) -> Result<Vec<String>, Error> {
         let listed = match offset {
             Some(offset) => self.objects.list_with_offset(Some(&folder.into()), &offset.into()),
             None => self.objects.list(Some(&folder.into())),
         };
-        let listed = self.request(listed.map_ok(|object| object.location.to_string()).try_collect());
+        let listed = self.request(listed.map_ok(|object| object.location.to_string()).take(count).try_collect());
         let mut names: Vec<String> = listed.await.map_err(|error| self.failed("list", folder, &error))?;
         // Not every service honours the offset.
         names.retain(|name| Some(name.as_str()) > offset);
@@ -251,17 +277,17 @@ impl Store {
         Ok(names)
     }
 
-    /// Deletes objects. One that is already gone is no error.
+    /// Deletes as many of the objects as the store allows, and returns the first error. One that is gone is no error.
     pub(crate) async fn delete(&self, names: Vec<String>) -> Result<(), Error> {
         let keys: Vec<object_store::Result<Key>> = names.into_iter().map(|name| Ok(name.into())).collect();
-        let mut results = self.objects.delete_stream(stream::iter(keys).boxed());
+        let (mut results, mut first) = (self.objects.delete_stream(stream::iter(keys).boxed()), Ok(()));
         while let Some(result) = results.next().await {
             match result {
                 Ok(_) | Err(object_store::Error::NotFound { .. }) => {}
-                Err(error) => return Err(self.failed("delete", "objects", &error)),
+                Err(error) => first = first.and(Err(self.failed("delete", "objects", &error))),
             }
         }
-        Ok(())
+        first
     }
 
     /// Lists the pieces. Objects with other names are ignored, and so never deleted.

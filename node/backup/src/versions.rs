@@ -1,31 +1,80 @@
-//! Finds out whether a bucket keeps deleted objects, which may hold erased data. It deletes a probe, and later asks for
-//! that version.
+//! Finds out whether a bucket's deletions are final. Otherwise it keeps erased data.
+//!
+//! A probe is an object that is written and deleted. Its note stays until nothing of it is left, so the test goes on
+//! across restarts and nodes.
 
 use object_store::{GetOptions, ObjectStoreExt};
 
-use crate::{Error, Store};
+use crate::{Error, Store, limits::DAY_MS};
 
 const PROBES: &str = "probes";
 
+/// What became of a probe. Times are in milliseconds since 1970.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Deletion {
+    Final,
+    /// The store does not delete an object that was written at this time, as under a retention policy.
+    Refused {
+        written_ms: u64,
+    },
+    /// The store has an object that was deleted at `deleted_ms`, as an old version or after a soft delete. It keeps that
+    /// at least until `until_ms`.
+    Kept {
+        deleted_ms: u64,
+        until_ms: u64,
+    },
+}
+
+/// The time of a probe's deletion, and its version; empty if the bucket has no versions.
+type Note = (u64, String);
+
 impl Store {
-    /// The time at which a probe was deleted that the bucket still returns; `None` if it keeps no deleted objects.
-    pub async fn keeps_deleted_since(&self, now_ms: u64) -> Result<Option<u64>, Error> {
-        let mut notes = self.list(PROBES).await?;
-        notes.retain(|name| name.ends_with(".json"));
-        for note in notes {
-            let Some((at_ms, version)) = self.get_json::<(u64, String)>(&note).await? else { continue };
-            let (probe, version) = (note.trim_end_matches(".json"), Some(version));
-            match self.objects.get_opts(&probe.into(), GetOptions { version, ..Default::default() }).await {
-                Ok(_) => return Ok(Some(at_ms)),
-                Err(object_store::Error::NotFound { .. }) => self.delete(vec![note]).await?,
-                Err(error) => return Err(self.failed("read the deleted version of", probe, &error)),
+    /// Takes the oldest unfinished probe a step further, or else begins a new one.
+    pub async fn probe_deletion(&self, now_ms: u64) -> Result<Deletion, Error> {
+        let names = self.list(PROBES).await?;
+        for note in names.iter().filter(|name| name.ends_with(".json")) {
+            let Some((deleted_ms, version)) = self.get_json::<Note>(note).await? else { continue };
+            match self.remains_of(note.trim_end_matches(".json"), version, deleted_ms, now_ms).await? {
+                // A store that refuses this keeps only the note, for a time.
+                Deletion::Final => drop(self.delete(vec![note.clone()]).await),
+                kept => return Ok(kept),
             }
         }
-        let probe = format!("{PROBES}/{now_ms}");
-        let put = self.objects.put(&probe.as_str().into(), "probe".into()).await;
-        let version = put.map_err(|error| self.failed("write", &probe, &error))?.version;
-        self.delete(vec![probe.clone()]).await?;
-        let Some(version) = version.filter(|it| it != "null") else { return Ok(None) };
-        self.put_json(&format!("{probe}.json"), &(now_ms, version)).await.map(|()| Some(now_ms))
+        let written = |name: &String| name.strip_prefix(PROBES)?.strip_prefix('/')?.parse().ok();
+        let earlier = names.iter().find_map(written);
+        let written_ms = earlier.unwrap_or(now_ms);
+        let probe = format!("{PROBES}/{written_ms}");
+        let version = match earlier {
+            Some(_) => self.objects.head(&probe.as_str().into()).await.map(|it| it.version),
+            None => self.objects.put(&probe.as_str().into(), "probe".into()).await.map(|it| it.version),
+        };
+        let version = version.map_err(|error| self.failed("write or read", &probe, &error))?;
+        let version = version.filter(|it| it != "null").unwrap_or_default();
+        if self.delete(vec![probe.clone()]).await.is_err() {
+            return Ok(Deletion::Refused { written_ms });
+        }
+        let remains = self.remains_of(&probe, version.clone(), now_ms, now_ms).await?;
+        if remains != Deletion::Final {
+            self.put_json(&format!("{probe}.json"), &(now_ms, version)).await?;
+        }
+        Ok(remains)
+    }
+
+    async fn remains_of(&self, probe: &str, version: String, deleted_ms: u64, now_ms: u64) -> Result<Deletion, Error> {
+        let kept =
+            |days: u64| Deletion::Kept { deleted_ms, until_ms: now_ms.saturating_add(days.saturating_mul(DAY_MS)) };
+        if let Some(container) = &self.container {
+            let days = container.days_kept(probe, !version.is_empty()).await;
+            let days = days.map_err(|error| self.failed("list the deleted", probe, &error))?;
+            return Ok(days.map_or(Deletion::Final, kept));
+        }
+        if version.is_empty() {
+            return Ok(Deletion::Final);
+        }
+        match self.objects.get_opts(&probe.into(), GetOptions { version: Some(version), ..Default::default() }).await {
+            Ok(_) => Ok(kept(0)),
+            Err(object_store::Error::NotFound { .. }) => Ok(Deletion::Final),
+            Err(error) => Err(self.failed("read the deleted version of", probe, &error)),
+        }
     }
 }

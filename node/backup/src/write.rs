@@ -43,7 +43,8 @@ impl Store {
             self.copy_missing(index, source, &unusable, &mut written).await?;
         }
         self.put(&index_name(BACKUPS, &index.id), index.encode()).await?;
-        self.delete(unusable.into_iter().chain([pending]).collect()).await?;
+        // A store may refuse to delete young objects. Retention deletes these later.
+        let _ = self.delete(unusable.into_iter().chain([pending]).collect()).await;
         Ok(written)
     }
 

@@ -227,8 +227,10 @@ pub struct RaftOptions {
     pub promote_lag_entries: u64,
     /// Bytes per second of a snapshot being sent; `None` = as fast as the connection.
     pub snapshot_bytes_per_second: Option<u64>,
-    /// True: only an operator enables a higher cluster feature version.
-    pub holds_feature_version: bool,
+    /// A cluster that this node forms gives no negative result until a bureau declares it loaded.
+    pub awaits_load: bool,
+    /// A cluster that this node forms starts at most at this feature version.
+    pub first_feature_version_max: u32,
     /// True: the node refuses calls until its log shipping has checked the backup store.
     pub has_backup_store: bool,
     /// True: the node's owner deletes retired audit files, once they are archived.
@@ -259,7 +261,8 @@ impl RaftOptions {
             promote_after: Duration::from_secs(2),
             promote_lag_entries: 200,
             snapshot_bytes_per_second: None,
-            holds_feature_version: false,
+            awaits_load: false,
+            first_feature_version_max: u32::MAX,
             has_backup_store: false,
             has_audit_store: false,
             admits_rejoins: false,

@@ -7,7 +7,10 @@ use alert_cluster_config::{
     signing_request::{COMMON_NAME_BYTES_MAX, common_name},
 };
 use alert_core::{
-    alert::{Caller, time::from_ms},
+    alert::{
+        Caller,
+        time::{from_ms, iso_text},
+    },
     pb,
 };
 
@@ -42,7 +45,24 @@ pub fn rule(caller: &pb::AddedCaller) -> AddedCaller {
     let (system, uri) = ((!is_group).then_some(name), Some(uri).filter(|it| !it.is_empty()));
     let rule =
         IdentityRule { subject, uri, country: Some(country), authority: Some(authority), system, role: Some(role) };
-    AddedCaller { ca, ca_keys, rule, is_whole_subject, valid_from_s: valid_from.map_or(i64::MIN, |it| it.seconds) }
+    let valid_from_s = valid_from.map_or(i64::MIN, |it| it.seconds);
+    AddedCaller { ca, ca_keys, rule, is_whole_subject, valid_from_s, removed_s: None }
+}
+
+pub fn removed_rule((at_ms, caller): &(u64, pb::AddedCaller)) -> AddedCaller {
+    AddedCaller { removed_s: Some(from_ms(*at_ms).seconds), ..rule(caller) }
+}
+
+/// A warning if a removed caller had the same holders as `added`.
+pub fn earlier_removal(added: &pb::AddedCaller, given: &Circumstances<'_>) -> Option<String> {
+    let is_alike = |it: &&(u64, pb::AddedCaller)| !added.is_whole_subject && rule(&it.1).is_within(&rule(added));
+    let (at_ms, removed) = given.removed.iter().rfind(is_alike)?;
+    Some(format!(
+        "certificates of the removed caller '{}' that became valid until {} stay out. If the CA dates a new one back \
+         that far, admit it with 'alertctl caller change --certificate'",
+        removed.name,
+        iso_text(*at_ms / 1000 * 1000)
+    ))
 }
 
 /// True if `entry` may have given `caller` its identity.
@@ -97,8 +117,9 @@ fn complete(
 /// A warning for each group that may still admit the holders of a caller that is removed.
 pub fn groups_around(removed: &pb::AddedCaller, given: &Circumstances<'_>) -> Vec<String> {
     let others = given.callers.values().filter(|it| it.is_group && it.name != removed.name);
-    let warning =
-        |it: &pb::AddedCaller| format!("the group '{}' may still admit it; if so, revoke its certificate", it.name);
+    let warning = |it: &pb::AddedCaller| {
+        format!("the group '{}' may still admit its holders, or their next certificates", it.name)
+    };
     others.filter(|it| rule(removed).may_overlap(&rule(it))).map(warning).collect()
 }
 

@@ -19,7 +19,7 @@ use alert_core::{
     pb,
     state::{
         View, ViewError,
-        callers::{read_callers, read_officer_policy, read_version},
+        callers::{read_callers, read_officer_policy, read_removed_callers, read_version},
     },
 };
 use arc_swap::ArcSwap;
@@ -49,6 +49,8 @@ const BOUNDS_INTERVAL: Duration = Duration::from_secs(1);
 struct Enforced {
     version: u64,
     callers: Vec<pb::AddedCaller>,
+    /// After the time of their removal.
+    removed: Vec<(u64, pb::AddedCaller)>,
     policy: Option<pb::OfficerPolicy>,
     /// The `Meta::rules_revision` at which this node first saw that policy.
     policy_revision: u64,
@@ -101,7 +103,8 @@ impl Access {
         }
         let (callers, policy) = (read_callers(&view)?.into_values().collect(), read_officer_policy(&view)?);
         let policy_revision = if policy == before.policy { before.policy_revision } else { revision };
-        Ok((Some(Enforced { version, callers, policy, policy_revision }), revision))
+        let removed = read_removed_callers(&view)?;
+        Ok((Some(Enforced { version, callers, removed, policy, policy_revision }), revision))
     }
 
     /// While the state cannot be read, the last one stays in force.
@@ -114,7 +117,8 @@ impl Access {
                 self.officers.replace_stored(api, stored.policy.as_ref()).await;
             }
             let allowed = stored.callers.iter().filter(|it| self.roles.contains(&it.role));
-            let (transport, rules) = (self.transport.clone(), allowed.map(callers::rule).collect());
+            let rules = allowed.map(callers::rule).chain(stored.removed.iter().map(callers::removed_rule));
+            let (transport, rules) = (self.transport.clone(), rules.collect());
             self.node.host().run(Lane::Read, move || transport.admit(rules)).await;
             self.enforced.store(stored.into());
         }
@@ -172,7 +176,7 @@ impl AccessBackend for Access {
         let (before, after) = match (&change.before, &change.after) {
             (Some(before), Some(after)) => (before, after),
             (Some(removed), None) => return callers::groups_around(removed, given),
-            (None, _) => return Vec::new(),
+            (None, added) => return added.iter().filter_map(|it| callers::earlier_removal(it, given)).collect(),
         };
         let [before, after] = [before, after].map(|it| callers::identity(callers::rule(it).rule));
         before

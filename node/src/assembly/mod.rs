@@ -49,8 +49,6 @@ type WrapStore = Box<dyn FnOnce(Arc<dyn Store>) -> Arc<dyn Store> + Send>;
 pub struct Extras {
     pub monitor: monitor::Settings,
     pub rejoin: Option<Rejoin>,
-    /// A member that an operator removes cannot rejoin by itself.
-    pub bars_removed: bool,
     #[cfg(feature = "backup")]
     pub backups: Option<crate::maintenance::Setup>,
     /// Wraps the store that the services use. The test kit injects faults there.
@@ -100,6 +98,7 @@ impl Assembly {
 
     async fn assemble(blueprint: Blueprint, extras: Extras) -> Result<Self, AssemblyError> {
         let Blueprint { host, engines, directories, audit, raft, connector, sealer, options } = blueprint;
+        let options = ApiOptions { has_audit_archive: raft.has_audit_store, ..options };
         let (health, disks) =
             (raft.health.clone(), Disks { data: directories.clone(), audit: audit.directory.clone() });
         health.raise(Condition::Starting, "opening the data directories");
@@ -127,7 +126,7 @@ impl Assembly {
         if let Some(rejoin) = extras.rejoin.filter(|_| !gate.is_closed()) {
             health.job("rejoin").repeat(&node, rejoin);
         }
-        let admin = cluster::start(&node, options.local_without_quorum, extras.bars_removed);
+        let admin = cluster::start(&node, options.local_without_quorum);
         jobs::start(&node, &audit);
         let older = older::start(&node, &audit, options.local_without_quorum).await;
         let awaits_load = extras.monitor.awaits_load;

@@ -37,7 +37,6 @@ pub struct Admin {
     pub(crate) reporter: Arc<Reporter>,
     pub(crate) checks: Arc<ClusterChecks>,
     pub(crate) placement: Arc<Placement>,
-    pub(super) bars_removed: bool,
 }
 
 /// For scenario tests.
@@ -297,8 +296,7 @@ impl AdminBackend for Admin {
 
     fn join(&self, node: pb::JoinRequest, deadline: Deadline) -> BoxFuture<'_, Result<pb::JoinResponse, AdminError>> {
         Box::pin(async move {
-            let node_id =
-                within(deadline, join::join(&self.node, &node, self.bars_removed, BY_OPERATOR, deadline)).await?;
+            let node_id = within(deadline, join::join(&self.node, &node, true, BY_OPERATOR, deadline)).await?;
             Ok(pb::JoinResponse { node_id, members: self.members(), answer: None })
         })
     }
@@ -317,15 +315,7 @@ impl AdminBackend for Admin {
 
     fn remove(&self, node_id: u64, deadline: Deadline) -> BoxFuture<'_, Result<pb::MembershipResponse, AdminError>> {
         Box::pin(self.members_after(deadline, async move {
-            join::remove(
-                &self.node,
-                self.node.changes().turn().await?,
-                node_id,
-                self.bars_removed,
-                BY_OPERATOR,
-                deadline,
-            )
-            .await
+            join::remove(&self.node, self.node.changes().turn().await?, node_id, true, BY_OPERATOR, deadline).await
         }))
     }
 

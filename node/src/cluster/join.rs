@@ -90,11 +90,12 @@ pub async fn remove(
 ) -> Result<(), AdminError> {
     let removal = node.changes().removal(node_id, deadline).await?;
     // The bar goes first, because it has no effect on a member.
-    if bars {
-        let command = Command::BarRejoin { node_id };
-        if !node.proposer().takes(&command) {
-            return Err(refused("--bar-removed needs feature version 4; finish the upgrade first"));
+    let command = Command::BarRejoin { node_id };
+    if bars && !node.proposer().takes(&command) {
+        if node.options().admits_rejoins {
+            return Err(refused("with --rejoin, a removal needs feature version 4; finish the upgrade first"));
         }
+    } else if bars {
         let answer = node.proposer().propose(store_proposal(command), deadline).await;
         answer.map(drop).map_err(|error| AdminError::Failed(format!("failed to bar node {node_id}: {error}")))?;
     }

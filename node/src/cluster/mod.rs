@@ -1,7 +1,7 @@
 //! The cluster around consensus: who is a member, who leads, and who may stop.
 //!
 //! * [`admin`], `join`, `upgrade`: operators' commands
-//! * `discovery`, `member_upkeep`, `feature_gate`: the changes that the cluster makes by itself
+//! * `discovery`, `member_upkeep`: the changes that the cluster makes by itself
 //! * `report`: what this node tells others; `cluster_checks`: how the members compare; `may_stop`: who can be spared
 //! * `observation`: its events, links and warnings, for operators
 //! * `ranking`: the best leader; `placement`: moves leadership there
@@ -9,7 +9,6 @@
 pub mod admin;
 pub(crate) mod cluster_checks;
 mod discovery;
-mod feature_gate;
 pub(crate) mod join;
 pub(crate) mod may_stop;
 mod member_upkeep;
@@ -18,7 +17,7 @@ pub(crate) mod placement;
 mod ranking;
 pub(crate) mod report;
 pub(crate) mod store_id;
-mod upgrade;
+pub(crate) mod upgrade;
 
 use std::sync::Arc;
 
@@ -26,13 +25,12 @@ pub use self::admin::Admin;
 use crate::{health::Phase, raft::RaftNode};
 
 /// `serves_without_quorum`: the policy lets a cut-off node answer some callers.
-pub(crate) fn start(node: &RaftNode, serves_without_quorum: bool, bars_removed: bool) -> Admin {
+pub(crate) fn start(node: &RaftNode, serves_without_quorum: bool) -> Admin {
     let (health, placement) = (node.health(), Arc::new(placement::Placement::new(node.clone())));
     let reporter = Arc::new(report::Reporter::new(node.clone(), placement.clone()));
     health.task("discovery", Phase::Jobs).spawn(discovery::run(node.clone(), reporter.clone()));
     health.job("leader placement").repeat(&placement, placement::Mover::new(node));
     health.job("member upkeep").while_leading().repeat(node, member_upkeep::MemberUpkeep::default());
-    health.job("feature version").while_leading().repeat(node, feature_gate::enable);
     let checks = Arc::new(cluster_checks::ClusterChecks::new(node.clone(), serves_without_quorum));
-    Admin { node: node.clone(), reporter, checks, placement, bars_removed }
+    Admin { node: node.clone(), reporter, checks, placement }
 }

@@ -1,29 +1,65 @@
-//! Reports this node's versions, and finalises an upgrade whose feature version is held.
+//! The cluster feature version. A new cluster starts at the newest one, and only an operator raises it later.
 //!
-//! A node that holds announces feature version 0 in its handshake, so a leader of any release enables nothing by
-//! itself. The version that the node supports travels in a header, which only a finalisation reads.
+//! A node announces feature version 0 in its handshake, so a leader of an older release enables nothing by itself. The
+//! version that the node supports travels in a header.
+
+use std::time::Duration;
 
 use alert_cluster_config::build_info;
 use alert_core::{
     pb,
-    state::{command::Command, read_command_level},
+    state::{command::Command, is_founded, read_command_level},
 };
+use futures::future::join_all;
 
-use super::feature_gate::connections;
 use crate::{
     backend::{AdminError, Deadline},
-    raft::{RaftNode, propose::store_proposal},
+    health::{Condition, Round},
+    raft::{RaftNode, propose::store_proposal, transport::peers::ConnectionKind},
+    storage::types::NodeId,
 };
 
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
+const CHECK_INTERVAL: Duration = Duration::from_millis(250);
+
+/// The feature version that each other member supports, including learners; `None` if it is unreachable.
+async fn supported_by_others(node: &RaftNode) -> Vec<(NodeId, Option<u32>)> {
+    let ask = async |id| {
+        let connection = node.peers().connection(id, ConnectionKind::Control, CONNECT_TIMEOUT).await;
+        (id, connection.ok().map(|it| it.command_level_supported))
+    };
+    join_all(node.other_members().into_iter().map(ask)).await
+}
+
+/// The newest feature version that the members of a new cluster support. One that is down does not hold it up.
+pub async fn first_version(node: &RaftNode) -> u32 {
+    let others = supported_by_others(node).await.into_iter().filter_map(|(_, level)| level);
+    others.fold(node.storage().state.release().command_level, u32::min).min(node.options().first_feature_version_max)
+}
+
+/// Reminds the operator of a held upgrade.
+pub async fn watch(node: RaftNode) -> Round {
+    let is_founded = node.newest().is_ok_and(|it| is_founded(&*it.view).unwrap_or(false));
+    let held = versions(&node).ok().filter(|it| is_founded && it.holds_feature_version).map(|it| {
+        format!(
+            "feature version {} of {} is held; once every node is upgraded, run 'alertctl cluster finalise-upgrade'",
+            it.feature_version, it.feature_version_supported
+        )
+    });
+    node.health().set(Condition::UpgradeHeld, held);
+    Some(CHECK_INTERVAL)
+}
+
 pub(super) fn versions(node: &RaftNode) -> Result<pb::Versions, AdminError> {
-    let enabled = read_command_level(&*node.newest()?.view);
+    let enabled = read_command_level(&*node.newest()?.view).map_err(|error| AdminError::NotReady(error.to_string()))?;
+    let supported = node.storage().state.release().command_level;
     Ok(pb::Versions {
         node_id: node.id(),
         version: build_info::VERSION.into(),
         commit: build_info::commit().into(),
-        feature_version: enabled.map_err(|error| AdminError::NotReady(error.to_string()))?,
-        feature_version_supported: node.storage().state.release().command_level,
-        holds_feature_version: node.options().holds_feature_version,
+        feature_version: enabled,
+        feature_version_supported: supported,
+        holds_feature_version: enabled < supported,
         answer: None,
     })
 }
@@ -34,13 +70,13 @@ pub(super) async fn finalise_upgrade(
 ) -> Result<pb::FinaliseUpgradeResponse, AdminError> {
     node.view().require_leader()?;
     let pb::Versions { feature_version: previous, feature_version_supported: level, .. } = versions(node)?;
-    for (id, connection) in connections(node).await {
-        let obstacle = match connection.map(|connection| connection.command_level_supported) {
-            Ok(supported) if supported == level => continue,
-            Ok(supported) => format!(
+    for (id, supported) in supported_by_others(node).await {
+        let obstacle = match supported {
+            Some(supported) if supported == level => continue,
+            Some(supported) => format!(
                 "node {id} supports feature version {supported} and the leader {level}; upgrade every node first"
             ),
-            Err(_) => format!("node {id} is unreachable, so its release is unknown; start it or remove it first"),
+            None => format!("node {id} is unreachable, so its release is unknown; start it or remove it first"),
         };
         return Err(AdminError::Refused(obstacle));
     }

@@ -69,7 +69,7 @@ pub fn recover_with(config: &NodeConfig, confirmed: bool, overrides: &Overrides)
             survivors.check_recovery(config.node.id, &survey).map_err(Error::msg)?;
         }
         if let Some(location) =
-            config.backup.store.as_ref().filter(|_| !overrides.ignore_store && overrides.identity.is_empty())
+            config.backup.store().filter(|_| !overrides.ignore_store && overrides.identity.is_empty())
         {
             check_store(config, location, &stopped, &survey).await?;
         }
@@ -165,7 +165,7 @@ async fn read_later_log(
     survey: &Survey,
 ) -> anyhow::Result<LaterLog> {
     let location =
-        config.backup.store.as_ref().ok_or_else(|| anyhow!("--identity needs backup.store in the configuration"))?;
+        config.backup.store().ok_or_else(|| anyhow!("--identity needs backup.store in the configuration"))?;
     let (store, identities) = (Store::open(location, &s3_options(&config.backup))?, Identities::read(identity)?);
     let (key, positions) = (signing_key(&Transport::open(config)?, &config.node.cluster_id), store.positions().await?);
     let mut later = LaterLog { epochs: Vec::new(), is_complete: positions.contains_key(&survey.epoch) };

@@ -8,6 +8,7 @@ use alert_core::state::{command::Command, founding_for, is_founded, next_due_ms,
 use tokio::time::Instant;
 
 use crate::{
+    cluster::upgrade,
     health::{Duty, Round},
     raft::RaftNode,
 };
@@ -30,7 +31,12 @@ impl Duty<RaftNode> for Due {
     async fn round(&mut self, node: &RaftNode) -> Round {
         // The rules go through the log, because nodes of different releases ship different ones.
         if !self.founded && !node.inspect("the rules", is_founded).await? {
-            let home = node.options().home;
+            let (home, level) = (node.options().home, upgrade::first_version(node).await);
+            // The rules come last. Nothing is answered without them, and a new leader repeats the rest.
+            node.commit("the first feature version", Command::Enable { level }).await?;
+            if node.options().awaits_load && level >= Command::AwaitLoad.level() {
+                node.commit("the wait for the first load", Command::AwaitLoad).await?;
+            }
             node.commit("the initial rules", founding_for(home)).await?;
             tracing::info!(home, "installed the cluster's initial rules");
         }

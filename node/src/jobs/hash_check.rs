@@ -62,6 +62,11 @@ impl HashCheck {
         });
         node.health().set(Condition::HashesDiffer, disagreement.as_ref());
         self.disagreement = disagreement;
+        if self.disagreement.is_some() && node.proposer().takes(&Command::DoubtHash) {
+            // A hash that was once agreed must not spare the comparison that ends the doubt.
+            self.agreed = None;
+            node.commit("a disagreement of state hashes", Command::DoubtHash).await?;
+        }
         let Some(hash) = majority else { return Some(()) };
         let mark = HashMark { round: own.round, hash };
         node.commit("the majority's state hash", Command::ConfirmHash { mark }).await?;

@@ -157,7 +157,7 @@ impl Maintenance {
         let shipping =
             |name, pause| health.job(name).finishing(Phase::Shipping, LAST_SHIPMENT_TIMEOUT).retry_after(pause, pause);
         if let (Some(location), Some(preparer), Some(keys)) =
-            (&this.config.backup.store, &this.preparer, settings.recipients)
+            (this.config.backup.store(), &this.preparer, settings.recipients)
         {
             let destination = Arc::new(Destination::new(&this, "store", location, store.clone()));
             let shipper = Shipper::new(this.clone(), destination.clone(), keys);
@@ -167,7 +167,7 @@ impl Maintenance {
             let backups = health.job("backups").retry_after(shortest, longest.min(this.config.backup.interval()));
             backups.overdue_after(this.config.backup.interval() + sessions::LIFETIME_MAX).repeat(&(), schedule);
         }
-        if let (Some(location), Some(keys)) = (&this.config.backup.audit_store, settings.audit_recipients) {
+        if let (Some(location), Some(keys)) = (this.config.backup.audit_store(), settings.audit_recipients) {
             let destination = Destination::new(&this, "audit-store", location, store);
             let archiver = Archiver::new(this.clone(), audit.clone(), destination, keys);
             shipping("audit archive", this.config.backup.audit_interval()).repeat(&(), archiver);
@@ -226,20 +226,21 @@ impl Maintenance {
             at_ms.map_or(f64::INFINITY, |at_ms| self.host.clock.wall_ms().saturating_sub(at_ms) as f64 / 1e3)
         };
         self.sessions.release_idle();
-        checks.publish_backups(self.config.backup.store.is_some() || age(*self.remote_ms.borrow()) < REMOTE_AGE_MAX_S);
+        checks
+            .publish_backups(self.config.backup.store().is_some() || age(*self.remote_ms.borrow()) < REMOTE_AGE_MAX_S);
         // A job that hangs reports no failure.
         let is_overdue =
             |at_ms: &u64| age(Some(*at_ms)) > (2 * self.config.backup.interval() + OVERDUE_MARGIN).as_secs_f64();
         let overdue = self.scheduled_ms.borrow().filter(is_overdue).map(alert_core::alert::time::iso_text);
         self.health.set(Condition::BackupOld, overdue.map(|at| format!("the last backup is of {at}")));
-        if self.config.backup.store.is_some() {
+        if self.config.backup.store().is_some() {
             metrics::gauge!(metric::BACKUP_AGE, "kind" => "scheduled").set(age(*self.scheduled_ms.borrow()));
             metrics::gauge!(metric::RESTORE_LOSS).set(age(self.restorable_ms()));
         }
         if self.remote_ms.borrow().is_some() {
             metrics::gauge!(metric::BACKUP_AGE, "kind" => "remote").set(age(*self.remote_ms.borrow()));
         }
-        if self.config.backup.audit_store.is_some() {
+        if self.config.backup.audit_store().is_some() {
             metrics::gauge!(metric::AUDIT_ARCHIVE_AGE).set(age(*self.shipped_ms.borrow()));
         }
         Some(UPKEEP_INTERVAL)

@@ -3,7 +3,10 @@
 
 use std::{sync::Arc, time::Duration};
 
-use alert_backup::{Index, IndexFile, Signed, Store, limits::ERASURE_DELAY_MS};
+use alert_backup::{
+    Deletion, Index, IndexFile, Signed, Store,
+    limits::{DAY_MS, ERASURE_DELAY_MS},
+};
 use alert_core::alert::time::iso_text;
 use anyhow::{Context, anyhow};
 use tokio::time::{Instant, timeout, timeout_at};
@@ -181,18 +184,33 @@ impl Schedule {
             Err(error) => self.node.report_failure(Condition::RetentionFailed, &error.into()),
         }
         if !store.is_directory() {
-            let warning = match store.keeps_deleted_since(index.taken_ms).await {
-                Ok(since_ms) => since_ms.filter(|it| it + ERASURE_DELAY_MS < index.taken_ms).map(|it| {
-                    format!(
-                        "{store} still has objects deleted at {}, so it keeps erased data; expire old versions",
-                        iso_text(it)
-                    )
-                }),
-                Err(error) => Some(format!("the store may keep erased data in old versions: {error}")),
+            let problem = match store.probe_deletion(index.taken_ms).await {
+                Ok(deletion) => {
+                    keeps_erased_data(deletion, &index).map(|why| format!("{store} keeps erased data: {why}"))
+                }
+                Err(error) => Some(format!("the store may keep erased data: {error}")),
             };
-            self.node.health.set(Condition::VersionsKept, warning);
+            self.node.health.set(Condition::VersionsKept, problem);
         }
         Ok(())
+    }
+}
+
+/// Why the store keeps data for longer than the retention of `newest` allows.
+fn keeps_erased_data(deletion: Deletion, newest: &Index) -> Option<String> {
+    match deletion {
+        Deletion::Refused { written_ms } if written_ms + newest.retention_days * DAY_MS < newest.taken_ms => {
+            Some(format!(
+                "it refuses to delete objects of {}; allow deletions, or make its retention policy shorter than \
+             backup.retention_days",
+                iso_text(written_ms)
+            ))
+        }
+        Deletion::Kept { deleted_ms, until_ms } if deleted_ms + ERASURE_DELAY_MS < until_ms => Some(format!(
+            "objects deleted at {} stay for over three days; expire old versions, and shorten a soft delete",
+            iso_text(deleted_ms)
+        )),
+        Deletion::Final | Deletion::Refused { .. } | Deletion::Kept { .. } => None,
     }
 }
 

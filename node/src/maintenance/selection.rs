@@ -45,10 +45,8 @@ impl FromStr for Until {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, clap::ValueEnum)]
 pub enum Signatures {
     /// Only those that are signed with this node's token key.
-    Require,
-    /// Also unsigned ones that are older than every signed one.
     #[default]
-    Check,
+    Require,
     /// All.
     Ignore,
 }
@@ -59,7 +57,6 @@ pub struct Selection {
     pub(super) identities: Identities,
     /// `None` if signatures are ignored.
     pub(super) key: Option<SigningKey>,
-    signatures: Signatures,
     pub(super) catalogue: Catalogue,
     pub(super) positions: BTreeMap<u64, Position>,
     read_at: Instant,
@@ -105,19 +102,17 @@ impl Selection {
             problems.extend(owner.check(&Owner::of(&index), &store).err());
         }
         let until = options.until.or(options.backup.is_none().then_some(Until::End));
-        let (signatures, key) = (options.signatures, key.filter(|_| options.signatures != Signatures::Ignore));
-        let this = Self { store, identities, key, signatures, catalogue, positions, read_at, index, until };
+        let key = key.filter(|_| options.signatures == Signatures::Require);
+        let this = Self { store, identities, key, catalogue, positions, read_at, index, until };
         problems.extend(this.check_signature(&this.index).err());
-        if this.index.signature.is_empty() {
+        if this.key.is_none() && this.index.signature.is_empty() {
             eprintln!("alertd: warning: backup {} is not signed, so its origin is unverified", this.index.id);
         }
         Ok(this)
     }
 
     pub(super) fn check_signature(&self, index: &Index) -> Result<(), Error> {
-        let mut older = self.catalogue.backups.iter().take_while(|other| other.id != index.id).chain([index]);
-        let is_from_before = self.signatures == Signatures::Check && older.all(|other| other.signature.is_empty());
-        if is_from_before || self.key.as_ref().is_none_or(|key| index.is_signed_by(key)) {
+        if self.key.as_ref().is_none_or(|key| index.is_signed_by(key)) {
             return Ok(());
         }
         Err(Error::unverified(&format!("backup {}", index.id)))

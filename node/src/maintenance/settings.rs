@@ -18,7 +18,10 @@ impl Settings {
     /// One sentence that names the setting.
     pub fn read(section: &BackupSection) -> Result<Self, String> {
         let (options, mut warnings) = (s3_options(section), Vec::new());
-        for (field, location) in [("store", &section.store), ("audit_store", &section.audit_store)] {
+        for (field, location) in [
+            ("store", section.store()),
+            ("audit_store", section.audit_store().filter(|it| Some(*it) != section.store())),
+        ] {
             if let Some(location) = location {
                 Store::check_location(location, &options).map_err(|error| format!("backup.{field}: {error}"))?;
                 if let Err(error) = Store::check(location, &options) {

@@ -1,7 +1,7 @@
 //! Copies every audit log that a node holds to a store. The local disk is then a cache: when it runs short of space,
 //! the oldest files are verified in the store and deleted.
 
-use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use std::{collections::BTreeMap, path::PathBuf, sync::Arc, time::Duration};
 
 use alert_backup::{AuditWriter, Recipients};
 use alert_core::state::read_retirement;
@@ -17,14 +17,16 @@ use crate::{
     seam::Lane,
 };
 
-/// After this many rounds the archive is listed again, so that its holes are filled.
-const ROUNDS_PER_LISTING: u32 = 360;
+/// After this time the archive is listed again, so that its holes are filled and superseded objects are deleted.
+const LISTING_INTERVAL: Duration = Duration::from_secs(3600);
+/// Between two rounds over all files, whose cost grows with their number, a round copies only the open file.
+const ALL_FILES_INTERVAL: Duration = Duration::from_secs(10);
 /// The pause while there is more to do at once.
-const SHORT_PAUSE: Duration = Duration::from_secs(1);
-/// New records wait at most this long for the upload of older sealed files.
-const BACKLOG_TIME_MAX: Duration = Duration::from_secs(20);
+const SHORT_PAUSE: Duration = Duration::from_millis(250);
+/// After this time in a round, new records go before the upload of another sealed file.
+const BACKLOG_TIME_MAX: Duration = Duration::from_secs(1);
 /// After each failed upload of a whole file, twice as many rounds pass before the next, up to this.
-const SKIPPED_ROUNDS_MAX: u32 = 64;
+const SKIPPED_ROUNDS_MAX: u32 = 2048;
 
 /// It also deletes retired files, once they are archived.
 pub struct Archiver {
@@ -37,7 +39,9 @@ pub struct Archiver {
     /// By log id: the last error in storing a whole file, the rounds to skip, and how many of them are left.
     backoffs: BTreeMap<String, (String, u32, u32)>,
     retired_ms: u64,
-    rounds: u32,
+    listed_at: Instant,
+    /// When a round last left nothing to do for any file, and the file that was open then.
+    settled: Option<(Instant, PathBuf)>,
 }
 
 impl Duty<()> for Archiver {
@@ -46,9 +50,10 @@ impl Duty<()> for Archiver {
         if node.gate.is_closed() {
             return Some(node.config.backup.audit_interval());
         }
-        let is_done =
-            self.copy().await.inspect_err(|error| node.report_failure(Condition::ArchiveFailed, error)).ok()?;
-        Some(if is_done { node.config.backup.audit_interval() } else { SHORT_PAUSE })
+        let began = Instant::now();
+        let copy = async { anyhow::Ok(self.copy_open_file().await? || self.copy().await?) };
+        let is_done = copy.await.inspect_err(|error| node.report_failure(Condition::ArchiveFailed, error)).ok()?;
+        Some(if is_done { node.config.backup.audit_interval().saturating_sub(began.elapsed()) } else { SHORT_PAUSE })
     }
 }
 
@@ -59,7 +64,38 @@ impl Archiver {
             log.require_comparison(node.host.clock.wall_ms());
         }
         let (writers, backoffs) = Default::default();
-        Self { node, audit, destination, recipients, writers, backoffs, retired_ms: 0, rounds: 0 }
+        Self {
+            node,
+            audit,
+            destination,
+            recipients,
+            writers,
+            backoffs,
+            retired_ms: 0,
+            listed_at: Instant::now(),
+            settled: None,
+        }
+    }
+
+    /// Returns false, and has stored nothing, if a round over all files is due.
+    async fn copy_open_file(&mut self) -> anyhow::Result<bool> {
+        let Some((settled_at, open)) = self.settled.take().filter(|it| it.0.elapsed() < ALL_FILES_INTERVAL) else {
+            return Ok(false);
+        };
+        let (node, log) = (&*self.node, self.audit.held().into_iter().next_back().context("there is no audit log")?);
+        let (begun_ms, file) = (node.host.clock.wall_ms(), self.audit.files(&log).await?.pop());
+        let Some(file) = file.filter(|it| it.path == open) else { return Ok(false) };
+        if self.lacks_space().await? {
+            return Ok(false);
+        }
+        let Some(store) = self.destination.open(node).await? else { return Ok(false) };
+        let Some(writer) = self.writers.remove(&log.log_id) else { return Ok(false) };
+        let upload = Upload::new_records(node, &store, &self.recipients, log, vec![file], Some(writer)).await?;
+        self.check_mount().await?;
+        self.writers.insert(upload.log.log_id, upload.writer);
+        node.shipped_ms.send_replace(Some(begun_ms));
+        self.settled = Some((settled_at, open));
+        Ok(true)
     }
 
     /// Returns false if there is more to do.
@@ -68,16 +104,16 @@ impl Archiver {
         let (begun_ms, retirement) = (node.host.clock.wall_ms(), read_retirement(&node.storage.state.read()?)?);
         let retired_ms = retirement.map_or(0, |it| it.before_ms);
         let mut writers = std::mem::take(&mut self.writers);
-        self.rounds = (self.rounds + 1) % ROUNDS_PER_LISTING;
-        if self.rounds == 0 || retired_ms > self.retired_ms {
+        if self.listed_at.elapsed() >= LISTING_INTERVAL || retired_ms > self.retired_ms {
             writers.clear();
+            self.listed_at = Instant::now();
         }
         for log in self.audit.held().into_iter().filter(|it| !it.is_settled()).collect::<Vec<_>>() {
             let files = node.host.files.clone();
             node.host.run(Lane::Read, move || log.mark_pending(&*files)).await;
         }
         let Some(store) = self.destination.open(&node).await? else { return Ok(false) };
-        let (mut uploads, mut result) = (Vec::new(), Ok(()));
+        let (mut uploads, mut result, mut open) = (Vec::new(), Ok(()), None);
         // The current log goes first, and the failure of one log does not stop the others.
         for log in self.audit.held().into_iter().rev().filter(|it| !it.log_id.is_empty()).collect::<Vec<_>>() {
             let files = match self.audit.files(&log).await {
@@ -93,7 +129,8 @@ impl Archiver {
                 }
                 Ok(files) => files,
             };
-            if !files.is_empty() {
+            if let Some(last) = files.last() {
+                open = open.or(log.former.is_none().then(|| last.path.clone()));
                 let known = writers.remove(&log.log_id);
                 result = result
                     .and(Upload::new_records(&node, &store, &to, log, files, known).await.map(|it| uploads.push(it)));
@@ -118,6 +155,7 @@ impl Archiver {
                 self.retired_ms = retired_ms;
             }
             node.shipped_ms.send_replace(Some(begun_ms));
+            self.settled = open.map(|path| (Instant::now(), path));
         }
         Ok(is_done)
     }

@@ -20,7 +20,7 @@ pub use certificates::trust_warnings;
 
 use crate::{
     audit::AuditLog,
-    cluster::Admin,
+    cluster::{Admin, upgrade},
     health::{Duty, Phase},
     net::Transport,
     storage::set_aside::Disks,
@@ -36,7 +36,7 @@ pub struct Settings {
     pub disk_reserve_mib: Option<u64>,
     /// Set if the node is a process of its own, with certificates and resource limits.
     pub transport: Option<Arc<Transport>>,
-    /// See `--await-load`.
+    /// The store needs a declaration that it is loaded, even if its state does not say so.
     pub awaits_load: bool,
 }
 
@@ -59,9 +59,8 @@ pub(crate) async fn start(admin: &Admin, audit: &AuditLog, directories: Disks, s
     if let Some(configured) = settings.home {
         detector("home country").spawn(home::watch(node.clone(), configured));
     }
-    if settings.awaits_load {
-        detector("initial load").repeat(node, sources::watch_load);
-    }
+    detector("initial load").repeat(node, move |node| sources::watch_load(node, settings.awaits_load));
+    detector("upgrade").repeat(node, upgrade::watch);
     detector("speed").repeat(admin, speed::Speed::new(node, audit.disk_work()));
     detector("conditions").repeat(admin, node::NodeGauges::default());
     health

@@ -2,7 +2,10 @@
 
 use std::{collections::BTreeSet, time::Duration};
 
-use alert_core::{alert::SourceRecord, state::read_source_records};
+use alert_core::{
+    alert::SourceRecord,
+    state::{awaits_load, read_source_records},
+};
 use metrics::gauge;
 
 use crate::{
@@ -11,9 +14,11 @@ use crate::{
     raft::RaftNode,
 };
 
-pub(super) async fn watch_load(node: RaftNode) -> Round {
-    let records = node.newest().ok().and_then(|handle| read_source_records(&*handle.view).ok());
-    let is_loaded = records.iter().flatten().any(SourceRecord::declares_loaded);
+pub(super) async fn watch_load(node: RaftNode, always_awaits: bool) -> Round {
+    let view = node.newest().ok().map(|handle| handle.view);
+    let records = view.as_ref().and_then(|view| read_source_records(&**view).ok());
+    let is_loaded = records.iter().flatten().any(SourceRecord::declares_loaded)
+        || !always_awaits && view.is_none_or(|view| awaits_load(&*view).is_ok_and(|it| !it));
     let problem = "no read is complete until a bureau runs 'alertctl sources loaded'";
     node.health().set(Condition::NotLoaded, (!is_loaded).then_some(problem));
     Some(Duration::from_millis(500))

@@ -15,7 +15,7 @@ use tokio::{
 use super::token::{KEPT_METADATA, Keys, Refusal, Required};
 use crate::{
     api::{ApiError, ErrorCode, internal::Verified},
-    ops::https,
+    ops::{https, metric},
 };
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
@@ -110,7 +110,10 @@ impl Provider {
             result = validate();
         }
         match result {
-            Ok(verified) => Ok(verified),
+            Ok(verified) => {
+                metrics::counter!(metric::TOKENS_VERIFIED).increment(1);
+                Ok(verified)
+            }
             Err(Refusal::UnknownKey) if !is_current => Err(ApiError::plain(ErrorCode::OfficerUnverifiable)),
             Err(refusal) => Err(ApiError::new(ErrorCode::OfficerUnverified, format!("the officer's token {refusal}"))),
         }

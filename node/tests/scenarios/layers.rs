@@ -8,6 +8,7 @@ const LAYERS: &[&[&str]] = &[
     &["main"],
     &["command"],
     &["server"],
+    &["ops_port"],
     &["access", "assembly", "preflight"],
     &["maintenance", "monitor"],
     &["recovery"],

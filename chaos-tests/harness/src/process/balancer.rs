@@ -77,7 +77,7 @@ impl Balancer {
             let listen = node.config()?.listen;
             let client = proxy_of(node.id()).unwrap_or(listen.client);
             let ports = Ports { grpc: client.to_string(), http: listen.http.map(|it| it.to_string()) };
-            servers.push(Server { name: format!("node{}", node.id()), ports, check_port: listen.ops.port() });
+            servers.push(Server { name: format!("node{}", node.id()), ports, ops: listen.ops });
         }
         let front = Ports { grpc: grpc.to_string(), http: Some(http.to_string()) };
         let text = format!("global\n    maxconn 400\n{}", config(&front, &servers));

@@ -207,12 +207,14 @@ impl ClusterBuilder {
         if self.set_up == SetUp::Advised {
             plan.initial_members = plan.nodes.iter().map(|node| node.raft.to_string()).collect();
         }
+        // A variable, because the programs may be of a release whose option takes no value.
+        let loaded = (self.set_up == SetUp::Development).then(|| ("ALERTD_AWAIT_LOAD".into(), "false".into()));
         let settings = NodeSettings {
             program: binaries.alertd,
             logs,
             ready_limit: self.ready_limit,
             outlives: self.keep == Keep::Running,
-            environment: self.environment,
+            environment: loaded.into_iter().chain(self.environment).collect(),
         };
         let files = self.set_up.write(&plan, self.home)?;
         let cluster = LocalCluster {

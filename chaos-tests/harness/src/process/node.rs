@@ -276,7 +276,7 @@ impl NodeProcess {
 
     /// Asks its ops port, for example for `/metrics`.
     pub async fn ops(&self, path: &str) -> anyhow::Result<Answer> {
-        let address = self.config()?.listen.ops;
+        let address: SocketAddr = self.config()?.listen.ops.parse()?;
         Ok(get(address, path, OPS_LIMIT).await?)
     }
 
@@ -291,7 +291,7 @@ impl NodeProcess {
     }
 
     async fn wait_for_ops(&self, path: &str) -> anyhow::Result<()> {
-        let address: SocketAddr = self.config()?.listen.ops;
+        let address: SocketAddr = self.config()?.listen.ops.parse()?;
         let last = Mutex::new(String::from("nothing"));
         let set = |text: String| *last.lock().unwrap_or_else(PoisonError::into_inner) = text;
         let waited = wait_until(&format!("200 from http://{address}{path}"), self.ready_limit, || async {

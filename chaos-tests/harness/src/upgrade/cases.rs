@@ -82,6 +82,9 @@ async fn accept_risks(cluster: &LocalCluster) -> anyhow::Result<()> {
         ..Default::default()
     });
     let context = Some(pb::CallContext { justification: "the disk was destroyed".into(), ..Default::default() });
-    cluster.client("auditor")?.accept_audit_gap(pb::AcceptAuditGapRequest { context, gap }).await?;
+    cluster
+        .client("auditor")?
+        .accept_audit_gap(pb::AcceptAuditGapRequest { context, gap, has_read_archive: true })
+        .await?;
     Ok(())
 }

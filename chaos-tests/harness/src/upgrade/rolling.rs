@@ -152,7 +152,6 @@ pub(super) async fn start_as(
     van: &str,
 ) -> anyhow::Result<()> {
     node.set_program(&build.program("alertd"));
-    node.set_environment("ALERTD_HOLD_FEATURE_VERSION", "true");
     node.start()?;
     node.wait_ready().await?;
     old_alertctl_works(old, cluster, &node.client_address()?, van).await?;

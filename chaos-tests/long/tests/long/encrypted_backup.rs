@@ -249,6 +249,8 @@ async fn scheduled_backups_and_audit_logs_in_azure_outlive_their_node() {
     let Some(server) = AzureServer::start().await else {
         return not_run("backups in Azure Blob Storage", "it needs Azurite");
     };
+    let store = alert_backup::Store::open(&server.store, &Default::default()).unwrap();
+    assert_eq!(store.probe_deletion(1).await.unwrap(), alert_backup::Deletion::Final);
     a_node_outlives_its_disks(BackupSection { store: Some(server.store.clone()), ..Default::default() }, &[]).await;
 }
 

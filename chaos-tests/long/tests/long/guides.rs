@@ -50,8 +50,7 @@ fn cook(heading: &str) {
 #[test]
 fn the_commands_of_a_bureau_print_what_the_manual_shows() {
     let export = "export ALERTCTL_CONFIG=dev/client-bureau.toml\n";
-    // A script, unlike a reader, can be faster than the new cluster's feature version.
-    let ready = format!("{export}ln -s \"$EXAMPLES/..\" client\nuntil alertctl restrictions; do sleep 0.2; done\n");
+    let ready = format!("{export}ln -s \"$EXAMPLES/..\" client\n");
     replay(&read("docs/alertctl.md").replace("--generated", "--generated --base-port 7100").replace(export, &ready));
     assert_eq!(blocks("docs/importing.md", "json\n"), [read("client/examples/wanted-person.json")]);
 }

@@ -106,7 +106,7 @@ async fn limits_and_latencies_are_exported_and_the_log_stays_short() {
         let _ = stream.shutdown(Shutdown::Write);
         let _ = std::io::copy(&mut stream, &mut std::io::sink());
     };
-    for address in [listen.client, listen.raft, listen.ops] {
+    for address in [listen.client, listen.raft, listen.ops.parse().unwrap()] {
         (0..20).for_each(|_| call(address, b""));
     }
     (0..REFUSED).for_each(|_| call(listen.client, b"GET / HTTP/1.0\r\n\r\n"));
@@ -161,7 +161,7 @@ impl Drop for Unread {
 async fn early_signals_and_a_blocked_standard_error_do_not_stop_a_node() {
     let cluster = LocalCluster::builder().nodes(1).log_filter("trace").write().unwrap();
     let node = cluster.node(1).unwrap();
-    let (path, ops) = (node.config_path(), node.config().unwrap().listen.ops);
+    let (path, ops) = (node.config_path(), node.config().unwrap().listen.ops.parse().unwrap());
     // With a named pipe as its configuration, the node waits in its first step. Opening the pipe waits for the node.
     let kept = path.with_extension("kept");
     fs::rename(path, &kept).unwrap();

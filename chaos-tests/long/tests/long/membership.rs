@@ -190,7 +190,7 @@ async fn the_membership_follows_new_addresses_and_clients_need_only_their_seeds(
     for node in cluster.nodes() {
         let port = TcpListener::bind((node.config().unwrap().listen.client.ip(), 0)).await.unwrap();
         node.configure(|config| {
-            config.listen.raft = shifted(config.listen.ops, 3);
+            config.listen.raft = shifted(config.listen.ops.parse().unwrap(), 3);
             config.advertise.client = Some(port.local_addr().unwrap().to_string());
         })
         .unwrap();

@@ -82,7 +82,7 @@ async fn a_configuration_that_is_wrong_is_told_with_its_line() {
 async fn a_port_in_use_is_named() {
     let bench = Bench::new();
     let listen = bench.node.config().unwrap().listen;
-    for (field, address) in [("client", listen.client), ("raft", listen.raft), ("ops", listen.ops)] {
+    for (field, address) in [("client", listen.client), ("raft", listen.raft), ("ops", listen.ops.parse().unwrap())] {
         let taken = TcpListener::bind(address).unwrap();
         let begins = format!("cannot listen on {address} (listen.{field}): ");
         bench.refuses(&begins, &["the address is already in use"]).await;

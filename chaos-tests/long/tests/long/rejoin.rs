@@ -18,7 +18,6 @@ fn start(cluster: &LocalCluster, node: &NodeProcess) {
     let seeds = cluster.nodes()[..3].iter().map(|node| node.config().unwrap().raft_address()).collect();
     node.configure(|config| config.cluster.initial_members = seeds).unwrap();
     node.set_environment("ALERTD_REJOIN", "true");
-    node.set_environment("ALERTD_BAR_REMOVED", "true");
     node.start().unwrap();
 }
 
@@ -176,7 +175,7 @@ async fn a_removed_machine_waits_for_an_operator_and_a_missing_mount_is_no_lost_
 async fn a_member_that_cannot_be_barred_is_not_replaced() {
     let cluster = three().write().unwrap();
     for node in cluster.nodes() {
-        node.set_environment("ALERTD_HOLD_FEATURE_VERSION", "true");
+        node.set_environment("ALERTD_FIRST_FEATURE_VERSION", "0");
         start(&cluster, &node);
     }
     until_members(&cluster, "voter 1, voter 2, voter 3").await;

@@ -46,6 +46,11 @@ async fn a_mistaken_import_or_sync_is_shown_limited_and_undone_through_a_followe
     assert_eq!(names(), [true, false, true, false]);
     desk.run("auditor", &["audit", "asked", "--authority", "nca"]).shows(&["  undo "]);
 
+    // A file that reuses the references of other subjects is no plain success.
+    let replaced = says(bureau(&["import", &list(&desk, &[(1, "Sampleton"), (3, "Sampleton")])]), 5, "former subjects");
+    let run = replaced.talk.split("To undo this run: alertctl undo ").nth(1).unwrap().lines().next().unwrap();
+    assert_eq!(bureau(&["undo", run, "--yes"]).code, 0);
+
     let erased = desk.file("erased", alert_client::json::to_string(&alert_synth::plain::person(1, "V1".to_owned())));
     bureau(&["import", &erased]);
     let found =

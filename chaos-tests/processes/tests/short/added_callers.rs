@@ -86,6 +86,14 @@ async fn a_caller_makes_its_own_key_and_is_added_changed_and_removed() {
     until_refused(&third).await;
     let asked = "audit asked --country GB --authority home-office";
     until_shown(&desk, "auditor", asked, "put-caller").await;
+
+    // Its certificate stays out when the name is used again, until an operator admits that very one.
+    operate(&desk, "caller add gate --role search --authority met --dry-run").shows(&["stay out"]);
+    operate(&desk, "caller add gate --role search --authority met --yes");
+    let fresh = || at(&cluster, &config, 1);
+    assert_eq!(search(&fresh()).await.unwrap_err().code, codes::CERTIFICATE);
+    operate(&desk, "caller change gate --certificate gate/client.pem --yes");
+    assert_eq!(fresh().who_am_i(Default::default()).await.unwrap().authority, "met");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -93,6 +93,8 @@ fn copy_directories(place: &Path, node: &NodeProcess) {
 async fn assert_has_everything(cluster: &LocalCluster, node: &NodeProcess, expected: &Expected) {
     node.start().unwrap();
     node.wait_ready().await.unwrap();
+    let operator = cluster.client("operator").unwrap().at_node(node.client_address().unwrap());
+    operator.admin().finalise_upgrade().await.unwrap();
     assert!(expected.check(cluster, node).await.unwrap() > 25);
     wait_until("a scrub to find every entry of the state hash", LIMIT, || async {
         Ok(node.ops("/metrics").await?.body.contains("\nalertstore_scrubs_total").then_some(()))
@@ -441,7 +443,13 @@ async fn the_encrypted_backup_and_the_audit_archive_of_every_release_open_whole(
         let expected = Expected::unpack(&fixture, &desk.path("")).unwrap();
         let [store, identity] = ["store", "identity"].map(|name| desk.path(name).display().to_string());
         node.configure(|config| config.tls.token_key = Some(desk.path("token.key"))).unwrap();
-        let said = restore(&node, &["--from", &store, "--identity", &identity]);
+        let mut arguments = vec!["--from", &store, "--identity", &identity];
+        if fixture.ends_with("layout-5-features-2.tar.gz") {
+            let unsigned = node.run_verb(&[&["restore", "--drill", "--erased-may-come-back"], &arguments[..]].concat());
+            assert!(String::from_utf8(unsigned.unwrap().stderr).unwrap().contains("is not signed"));
+            arguments.extend(["--signatures", "ignore"]);
+        }
+        let said = restore(&node, &arguments);
         assert_eq!(said.contains(" 0 log entries"), !desk.path("store/log").exists(), "{said}");
         assert_has_everything(&cluster, &node, &expected).await;
         let shipped = pb::SearchRequest::new(alert_synth::query_for(&known::numbered("shipped", 7)).unwrap());

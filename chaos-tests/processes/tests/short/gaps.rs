@@ -37,7 +37,8 @@ fn assert_reads(desk: &Desk<'_>, gap: Option<&str>) {
 async fn a_new_store_and_a_list_with_rejected_entries_clear_nobody() {
     let cluster = three().write().unwrap();
     for node in cluster.nodes() {
-        node.set_environment("ALERTD_AWAIT_LOAD", "true");
+        // As a hand-written configuration has no options.
+        std::fs::remove_file(node.config_path().with_extension("options")).unwrap();
         node.start().unwrap();
     }
     form_when_serving(&cluster).await;

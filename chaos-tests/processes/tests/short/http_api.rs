@@ -119,7 +119,7 @@ async fn the_http_port_checks_certificates_logs_no_personal_data_and_stops_with_
     }
     let cluster = start(LocalCluster::builder().nodes(1).log_filter("debug")).await;
     let node = cluster.node(1).unwrap();
-    for (option, version) in [("--http1.1", "1.1"), ("--http2", "2")] {
+    for (option, version) in [("--http1.1", "1.1"), ("--http2", "1.1")] {
         let status = curl(&cluster, "operator", &[option, "-w", "%{http_version}"], "/v1/status", json!({}));
         let printed = String::from_utf8_lossy(&status.stdout);
         assert!(printed.contains(r#""clusterId":"dev""#) && printed.ends_with(&format!("\n{version}")), "{status:?}");

@@ -1,4 +1,4 @@
-//! Programs and nodes report their build, and an operator can hold and finalise the feature version.
+//! Programs and nodes report their build, and only an operator raises the feature version.
 
 use std::process::Command;
 
@@ -14,10 +14,10 @@ use crate::{
 async fn the_feature_version_is_held_until_an_operator_finalises_it_with_every_member() {
     let cluster = three().write().unwrap();
     let [holder, absent] = [1, 3].map(|id| cluster.node(id).unwrap());
-    holder.set_environment("ALERTD_HOLD_FEATURE_VERSION", "true");
+    holder.set_environment("ALERTD_FIRST_FEATURE_VERSION", "0");
     cluster.start_all().unwrap();
     form_when_serving(&cluster).await;
-    // A follower's hold binds the leader.
+    // A later leader raises nothing either.
     cluster.client("operator").unwrap().admin().transfer_leader(2).await.unwrap();
 
     let desk = Desk::new(&cluster);
@@ -30,6 +30,7 @@ async fn the_feature_version_is_held_until_an_operator_finalises_it_with_every_m
     let metric = format!("alertstore_build_info{{version=\"{version}\",commit=\"{commit}\"}} 1");
     assert!(holder.ops("/metrics").await.unwrap().body.contains(&metric));
     desk.run("operator", &["status"]).shows(&[version, commit, &format!("0 of {COMMAND_LEVEL}, held")]);
+    crate::probes::until_readyz(&holder, 200, "run 'alertctl cluster finalise-upgrade'").await;
 
     let finalise = ["cluster", "finalise-upgrade", "--yes"];
     desk.refused("bureau", &finalise, 1, "NOT_PERMITTED");

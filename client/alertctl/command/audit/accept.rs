@@ -4,7 +4,7 @@ use alert_client::{json, pb, present};
 
 use super::{
     copy::Archives,
-    coverage::{accepted_by, gap_id, now_ms},
+    coverage::{READ_THE_STORE, accepted_by, gap_id, now_ms},
     query::Query,
 };
 use crate::{
@@ -22,6 +22,9 @@ pub async fn run(app: &App, id: &str, archives: &Archives) -> Result<Exit, Failu
     let request = pb::FindAuditRequest { filter, ..Default::default() };
     let query = Query { request, archives: archives.open(Some(app)).await?, ..Query::default() };
     let coverage = query.read(Some(app), |_| Ok(())).await?;
+    if coverage.facts.has_skipped_store() {
+        return Err(Failure::usage(format!("the gap cannot be accepted before the archive is read. {READ_THE_STORE}")));
+    }
     let Some((gap, _)) = coverage.assess().gaps.into_iter().find(|(gap, _)| gap_id(gap) == id) else {
         let message = format!("no gap has the id {id} now; repeat the query, and give the same --store and --archive");
         return Err(Failure { exit: Exit::NotFound, message });
@@ -32,8 +35,9 @@ pub async fn run(app: &App, id: &str, archives: &Archives) -> Result<Exit, Failu
     app.confirm(&format!(
         "The gap is {extent}:\n  {reason}\nAnswers will still show it, but no longer exit with 5. This cannot be undone."
     ))?;
+    let (gap, has_read_archive) = (Some(gap.into()), coverage.facts.has_store);
     let answer =
-        app.client.accept_audit_gap(pb::AcceptAuditGapRequest { context: None, gap: Some(gap.into()) }).await?;
+        app.client.accept_audit_gap(pb::AcceptAuditGapRequest { context: None, gap, has_read_archive }).await?;
     let text = answer.accepted.as_ref().map(accepted_by).unwrap_or_default();
     app.output.value(&json::to_value(&answer), || present::wrap(&text, present::WIDTH).join("\n"))?;
     Ok(Exit::Ok)

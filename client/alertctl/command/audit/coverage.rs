@@ -12,6 +12,9 @@ use crate::{
     output::{Output, say},
 };
 
+pub const READ_THE_STORE: &str =
+    "The nodes have an archive. Ask again with --store and --identity, for their audit_store.";
+
 /// Collected while the nodes and archives are read.
 #[derive(Default)]
 pub struct Coverage {
@@ -20,8 +23,7 @@ pub struct Coverage {
     pub unreachable: Vec<String>,
     /// The present members, for their names. Set only if there is a gap.
     members: Vec<pb::TopologyNode>,
-    /// The command was given a store, or any archive. It may have needed none of their logs.
-    has_store: bool,
+    /// The command was given any archive. It may have needed none of their logs.
     has_archives: bool,
 }
 
@@ -49,8 +51,9 @@ impl Coverage {
             Some(None) => Scope::Cluster,
         };
         let period_ms = field_ms(from).unwrap_or(0)..field_ms(until).unwrap_or(u64::MAX);
-        let (has_store, has_archives) = (copies.iter().any(|it| it.reader.is_some()), !copies.is_empty());
-        Self { facts: Facts::new(scope, period_ms), has_store, has_archives, ..Self::default() }
+        let mut facts = Facts::new(scope, period_ms);
+        facts.has_store = copies.iter().any(|it| it.reader.is_some());
+        Self { facts, has_archives: !copies.is_empty(), ..Self::default() }
     }
 
     /// Adds the coverage of another query of the same logs and time range.
@@ -151,11 +154,15 @@ impl Coverage {
                 ("If its audit disk survives, run `audit close` there and add it with --archive.", true)
             }
             GapKind::Overwritten => ("No archive can prove that it has these records.", true),
-            _ if self.has_store => ("The store lacks these records. If a copy has them, add it with --archive.", true),
+            _ if self.facts.has_skipped_store() => (READ_THE_STORE, false),
+            _ if self.facts.has_store => {
+                ("The store lacks these records. If a copy has them, add it with --archive.", true)
+            }
             _ => ("If an archive has these records, add it with --store or --archive.", true),
         };
         match gap.check_acceptable(now_ms()) {
             _ if !may_be_lost || self.facts.scope == Scope::Archives => remedy.into(),
+            _ if self.facts.has_skipped_store() => format!("{remedy}\n{READ_THE_STORE}"),
             Err(why) => format!("{remedy}\nThe gap cannot be accepted while {why}."),
             Ok(()) => {
                 let options = if self.has_archives { ", with the same archives" } else { "" };

@@ -37,6 +37,7 @@ use crate::{
     command::undo,
     exit::{Exit, Failure},
     input,
+    output::say,
     preview::Total,
 };
 
@@ -137,14 +138,20 @@ pub async fn run(app: &App, arguments: Import) -> Result<Exit, Failure> {
     if failure.is_none() || tally.records() > 0 || app.output.is_json() {
         tally.report(app.output, rejected_file.as_deref())?;
     }
+    let mut needs_review = !arguments.check && tally.has_held_back();
     if arguments.check && tally.has_accepted() {
         app.show_run(total.take()).await;
     } else if tally.has_accepted() && failure.as_ref().is_none_or(|it| it.exit != Exit::Unavailable) {
-        undo::advise(app, &run_id).await;
+        // As a sync counts "too many". A file that reuses another's references replaces nearly every subject.
+        let changed = undo::advise(app, &run_id).await;
+        if changed > (tally.records() / 10).max(1) && !app.yes && !app.is_attended() {
+            say("Searches no longer find those alerts' former subjects. Undo the run, or pass --yes if that is meant.");
+            needs_review = true;
+        }
     }
     match failure {
         Some(failure) => Err(failure),
-        None if tally.has_rejected() || !arguments.check && tally.has_held_back() => Ok(Exit::Partial),
+        None if tally.has_rejected() || needs_review => Ok(Exit::Partial),
         None => Ok(Exit::Ok),
     }
 }

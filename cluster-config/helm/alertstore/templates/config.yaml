@@ -1,5 +1,8 @@
+{{- if not (.Values.config.backup | default dict).store }}
+{{- fail "set config.backup.store, or set it to none to run without backups and an audit archive" }}
+{{- end }}
 {{- range $key, $store := pick (.Values.config.backup | default dict) "store" "audit_store" }}
-{{- if not (regexMatch "^(s3|azure)://" $store) }}{{ fail (printf "config.backup.%s must be s3://BUCKET/PREFIX, or in Azure" $key) }}{{ end }}
+{{- if not (regexMatch "^(s3://|azure://|none$)" $store) }}{{ fail (printf "config.backup.%s must be s3://BUCKET/PREFIX, or in Azure" $key) }}{{ end }}
 {{- end }}
 apiVersion: v1
 kind: ConfigMap

@@ -103,7 +103,12 @@ impl Api {
         if let Some(loss) = read_loss(&*reading.handle.view)? {
             gaps.push(StateGap::new(Gap::POSSIBLE_LOSS, own, &loss.to_string(), Stale, Some(loss.from_ms)));
         }
-        if self.awaits_load() && !reading.rules.sources().iter().any(SourceRecord::declares_loaded) {
+        if self.health().is_raised(alert_runtime::health::Condition::StateInDoubt) {
+            gaps.push(StateGap::new(Gap::STATE_IN_DOUBT, own, "the nodes' states differ", Unavailable, None));
+        }
+        if !reading.rules.sources().iter().any(SourceRecord::declares_loaded)
+            && (self.awaits_load() || alert_core::state::awaits_load(&*reading.handle.view)?)
+        {
             gaps.push(StateGap::new(Gap::NOT_LOADED, own, "the store has not been declared loaded", Unavailable, None));
         }
         if scope == GapScope::All {

@@ -6,6 +6,7 @@ use std::collections::HashSet;
 use alert_core::{
     pb,
     state::{
+        DAY_MS,
         audit_review::read_officer_name,
         command::{Command, Proposal},
     },
@@ -40,7 +41,10 @@ impl Api {
             return;
         }
         let (peer, officer, context) = (call.peer.clone(), call.officer.clone(), &call.context.message);
-        let hash = blake3::hash([&*officer.verified_by, &context.officer_ref, &name].join("\0").as_bytes());
+        // A name retires with the audit records of its last day.
+        let today = self.host().clock.wall_ms() / DAY_MS;
+        let parts = [&*officer.verified_by, &context.officer_ref, &name, &today.to_string()];
+        let hash = blake3::hash(parts.join("\0").as_bytes());
         let mut known = self.officer_names().0.lock();
         if known.len() >= REMEMBERED_MAX {
             known.clear();
@@ -57,7 +61,7 @@ impl Api {
                 let view = api.store().read(Level::Local, call.deadline).await.ok()?.view;
                 let stored = read_officer_name(&*view, &call.officer.verified_by, &call.context.message.officer_ref);
                 drop(view);
-                if stored.ok()?.as_ref() != Some(&request.name) {
+                if stored.ok()?.is_none_or(|it| it.name != request.name || it.day.is_some_and(|day| day < today)) {
                     api.through_leader(&call, &request).await.ok()?;
                 }
                 Some(())

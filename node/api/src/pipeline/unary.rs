@@ -71,6 +71,8 @@ pub struct ApiOptions {
     pub calls_per_connection_max: u32,
     /// After about this time, a caller behind a load balancer is asked to reconnect.
     pub connection_age: Option<Duration>,
+    /// The node copies its audit log to a store.
+    pub has_audit_archive: bool,
 }
 
 impl ApiOptions {
@@ -85,6 +87,7 @@ impl ApiOptions {
             connections_max: limits.connections_max as usize,
             calls_per_connection_max: u32::try_from(limits.calls_per_connection_max).unwrap_or(u32::MAX),
             connection_age: None,
+            has_audit_archive: false,
         }
     }
 }
@@ -179,7 +182,7 @@ impl Api {
         Self { inner: Arc::new(inner) }
     }
 
-    /// Gives every read a gap until a bureau declares the store loaded.
+    /// Gives every read a gap until a bureau declares the store loaded, even if the state does not ask for that.
     #[doc(hidden)]
     pub fn await_load(&self) {
         self.inner.awaits_load.store(true, Ordering::Relaxed);
@@ -413,7 +416,7 @@ impl Api {
 
     /// True if this caller's response times are padded.
     pub(crate) fn pads(&self, caller: &Caller) -> bool {
-        caller.role == Role::Partner || self.options().national_answers_in_steps
+        matches!(caller.role, Role::Partner | Role::SearchOpen) || self.options().national_answers_in_steps
     }
 
     /// The last step of a call that failed here: the attempt goes into the audit log. For calls that

@@ -71,6 +71,6 @@ impl Api {
             reads_kept_logs,
             found: period.missing.iter().cloned().chain(found).map(Gap::from).collect(),
         };
-        Ok(facts.coverage(period))
+        Ok(pb::AuditCoverage { has_archive: self.options().has_audit_archive, ..facts.coverage(period) })
     }
 }

@@ -52,6 +52,10 @@ impl Operate for pb::AcceptAuditGapRequest {
         let (gap, now_ms) = (Gap::from(self.gap.clone().unwrap_or_default()), api.host().clock.wall_ms());
         gap.check_acceptable(now_ms)
             .map_err(|why| ApiError::field("gap", "INVALID", format!("cannot be accepted: {why}")))?;
+        if api.options().has_audit_archive && !self.has_read_archive {
+            let message = "the archive in the nodes' audit_store may have these records; read it first";
+            return Err(ApiError::field("has_read_archive", "REQUIRED", message));
+        }
         let pb::AuditRecord { at, caller, officer_verified_by, .. } =
             record_of(api.audit_entry(call, Vec::new(), 0, tonic::Code::Ok), "");
         let acceptance =
@@ -83,7 +87,7 @@ impl Operate for pb::DescribeAuditRequest {
         let work = move |state: &Reading, _: &Gone| {
             let view = &*state.handle.view;
             let name = |it: &pb::AuditOfficer| {
-                Ok(read_officer_name(view, &it.verified_by, &it.officer_ref)?.unwrap_or_default())
+                Ok(read_officer_name(view, &it.verified_by, &it.officer_ref)?.map(|it| it.name).unwrap_or_default())
             };
             Ok(pb::AuditDescription {
                 answer: None,

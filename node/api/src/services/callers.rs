@@ -7,7 +7,7 @@ use alert_core::{
     pb::{self, caller_service_server::CallerService},
     state::{
         CALLERS_LEVEL, View, ViewError,
-        callers::{read_callers, read_officer_policy, read_version},
+        callers::{read_callers, read_officer_policy, read_removed_callers, read_version},
         command::{Command, Rejection},
     },
 };
@@ -31,6 +31,8 @@ const POLICY_BYTES_MAX: usize = 256 * 1024;
 pub struct Circumstances<'a> {
     /// By name.
     pub callers: &'a BTreeMap<String, pb::AddedCaller>,
+    /// After the time of their removal.
+    pub removed: &'a [(u64, pb::AddedCaller)],
     pub operator: &'a Caller,
     pub home: &'a str,
     pub cluster_id: &'a str,
@@ -125,6 +127,7 @@ impl Api {
         }
         let given = Circumstances {
             callers,
+            removed: &read_removed_callers(view)?,
             operator: call.caller(),
             home: here.rules.home(),
             cluster_id,

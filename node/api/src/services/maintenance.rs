@@ -60,11 +60,7 @@ impl MaintenanceService for Api {
 impl AccessService for Api {
     async fn report(&self, request: Request<pb::AccessReportRequest>) -> Reply<pb::AccessReport> {
         self.administer(&operations::ACCESS_REPORT, request, |_, asked, _| async move {
-            let mut report = self.maintenance_backend()?.access_report(asked.with_callers)?;
-            report
-                .settings
-                .push(pb::SharedSetting { name: "--await-load".into(), value: self.awaits_load().to_string() });
-            Ok(report)
+            Ok(self.maintenance_backend()?.access_report(asked.with_callers)?)
         })
         .await
     }

@@ -22,7 +22,7 @@ async fn only_an_auditor_accepts_a_gap_and_only_a_loss_that_has_ended() {
     let (world, lost) = (leader.follower(), || Gap::other_directory("a", 0, START_MS - 1));
     let accept = async |world, caller, gap: Gap, why: &str| {
         let context = context().map(|it| pb::CallContext { justification: why.into(), ..it });
-        let request = pb::AcceptAuditGapRequest { context, gap: Some(gap.into()) };
+        let request = pb::AcceptAuditGapRequest { context, gap: Some(gap.into()), has_read_archive: false };
         call(world, caller, request).await.map(|it| it.accepted.unwrap())
     };
     assert_eq!(accept(&old, auditor(), lost(), "fire").await.unwrap_err(), "UNIMPLEMENTED");

@@ -39,8 +39,10 @@ fn found(answer: &Answer) -> String {
 #[tokio::test(start_paused = true)]
 async fn searches_share_a_snapshot_and_each_keeps_its_rights_result_and_audit_record() {
     let world = World::new();
-    world.create(1, "discreet-check");
-    let open = || caller(Role::SearchOpen, "met");
+    let mut alert = person(1, "discreet-check");
+    alert.core.as_mut().unwrap().purposes = Vec::from_iter(code("purpose", "missing-persons"));
+    world.create_alert(1, alert);
+    let open = || caller(Role::Search, "met");
     let purpose = code("purpose", "no-such-purpose");
     let unknown = Request::new(search(context().map(|it| pb::CallContext { purpose, ..it })));
     let operator = by(caller(Role::Operator, "nca"));
@@ -53,7 +55,7 @@ async fn searches_share_a_snapshot_and_each_keeps_its_rights_result_and_audit_re
     let entries = world.audit.entries.lock().clone();
     let served = entries.iter().filter(|it| it.outcome == tonic::Code::Ok);
     let disclosed = Vec::from_iter(served.map(|it| (it.caller.role, it.disclosed.len())));
-    assert_eq!(disclosed, [(Role::Bureau, 1), (Role::SearchOpen, 0), (Role::Bureau, 1), (Role::SearchOpen, 0)]);
+    assert_eq!(disclosed, [(Role::Bureau, 1), (Role::Search, 0), (Role::Bureau, 1), (Role::Search, 0)]);
 }
 
 #[tokio::test(start_paused = true)]
@@ -82,6 +84,17 @@ async fn a_partner_shares_nothing_with_other_callers() {
     let answers = together(&world, vec![by(nca()), abroad, by(nca())]).await;
     let tokens = Vec::from_iter(answers.into_iter().map(|it| it.unwrap().into_inner().answer.unwrap().token));
     assert!(tokens[0] == tokens[2] && tokens[0] != tokens[1]);
+    assert_eq!(world.store.levels.lock().len(), 2);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_open_desk_is_padded_and_shares_nothing_either() {
+    let world = World::new();
+    let mut desk = world.search(caller(Role::SearchOpen, "met")).await;
+    let began = Instant::now();
+    desk.search(search(context())).await.unwrap();
+    assert!(began.elapsed() >= Duration::from_millis(5));
+    together(&world, vec![by(nca()), by(caller(Role::SearchOpen, "met")), by(nca())]).await;
     assert_eq!(world.store.levels.lock().len(), 2);
 }
 

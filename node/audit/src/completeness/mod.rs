@@ -45,6 +45,8 @@ pub struct Facts {
     /// For a query of one alert: when it was created, in replicated time, if that is known.
     pub alert_created_ms: Option<u64>,
     pub accepted: Vec<pb::AcceptedAuditGap>,
+    /// The reader has opened a store with logs of this cluster. It may have needed none of them.
+    pub has_store: bool,
     period_ms: Range<u64>,
     /// Without their gaps.
     nodes: Vec<pb::AuditCoverage>,
@@ -192,10 +194,16 @@ impl Facts {
         let accepted = Vec::from_iter(self.accepted.iter().filter_map(|it| Some((Gap::from(it.gap.clone()?), it))));
         let with_acceptance = |gap: Gap| {
             let acceptance = accepted.iter().find(|(wider, _)| wider.includes(&gap)).map(|(_, it)| (*it).clone());
+            let acceptance = acceptance.filter(|_| !self.has_skipped_store());
             (gap, acceptance)
         };
         let gaps = self.gaps().into_iter().map(with_acceptance).collect();
         Assessment { gaps, has_silent_node: self.has_silent_node }
+    }
+
+    /// True if the nodes have an archive that was not read. It may fill any gap, even one that is accepted.
+    pub fn has_skipped_store(&self) -> bool {
+        !self.has_store && self.nodes.iter().any(|node| node.has_archive)
     }
 
     fn gaps(&self) -> Vec<Gap> {
@@ -361,6 +369,17 @@ mod tests {
             facts.accepted.push(pb::AcceptedAuditGap { gap: facts.gaps().pop().map(Into::into), ..Default::default() });
             assert_eq!(Vec::from_iter(facts.assess().gaps.iter().map(|it| it.1.is_some())), [false, true]);
         }
+    }
+
+    #[test]
+    fn an_accepted_gap_counts_again_in_an_answer_that_skipped_the_archive() {
+        let gap = pb::AuditGap::from(Gap::deleted("log", 1..9, None, Some(5)).unwrap());
+        let mut facts = Facts::new(Scope::Cluster, 0..u64::MAX);
+        facts.add_node(Some(pb::AuditCoverage { missing: vec![gap.clone()], has_archive: true, ..Default::default() }));
+        facts.accepted.push(pb::AcceptedAuditGap { gap: Some(gap), ..Default::default() });
+        assert!(facts.assess().has_unaccepted_gap());
+        facts.has_store = true;
+        assert!(!facts.assess().has_unaccepted_gap());
     }
 
     #[test]

@@ -116,6 +116,7 @@ fn execute_without_rules(writer: &mut Writer<'_>, proposal: &Proposal) -> Option
         Command::AnchorAudit { node_id, sequence, head } => audit::anchor(writer, *node_id, *sequence, *head),
         Command::CompactFeed { before_revision } => feed::compact(writer, *before_revision),
         Command::Enable { level } => level::enable(writer, *level),
+        Command::DoubtHash => hash_check::doubt(writer),
         Command::MarkHash => hash_check::mark(writer),
         Command::ConfirmHash { mark } => hash_check::confirm(writer, *mark),
         Command::SetTime { to_ms } => set_time(writer, *to_ms),
@@ -131,6 +132,7 @@ fn execute_without_rules(writer: &mut Writer<'_>, proposal: &Proposal) -> Option
         Command::NoteSync { system, list_hash, step } => {
             sources::note_sync(writer, proposal.caller.as_ref(), system, *list_hash, step)
         }
+        Command::AwaitLoad => sources::await_load(writer),
         Command::ForgetSource { system } => sources::forget(writer, proposal.caller.as_ref(), system),
         Command::ReportLoss { loss } => loss::report(writer, *loss),
         Command::AcceptLoss { loss } => loss::accept(writer, *loss),
@@ -199,6 +201,7 @@ fn execute(step: &mut Context<'_, '_>, command: Command, position: Option<LinePo
         | Command::AnchorAudit { .. }
         | Command::CompactFeed { .. }
         | Command::MarkHash
+        | Command::DoubtHash
         | Command::ConfirmHash { .. }
         | Command::SetTime { .. }
         | Command::RetireAudit { .. }
@@ -208,6 +211,7 @@ fn execute(step: &mut Context<'_, '_>, command: Command, position: Option<LinePo
         | Command::PutSourceGap { .. }
         | Command::NoteSync { .. }
         | Command::ForgetSource { .. }
+        | Command::AwaitLoad
         | Command::ReportLoss { .. }
         | Command::AcceptLoss { .. }
         | Command::TrimOutbox { .. }

@@ -139,6 +139,7 @@ pub(super) fn retire(writer: &mut Writer<'_>, by: Option<&Caller>, before_ms: u6
     }
     let retirement = Retirement { before_ms, at_ms, by: by.cloned() };
     writer.set(Family::Sys, sys::AUDIT_RETIRED.to_vec(), Some(codec::encode(&retirement)))?;
+    super::audit_review::retire_names(writer, before_ms)?;
     writer.meta.revision += 1;
     Ok(writer.done_without_id(Outcome::Changed))
 }

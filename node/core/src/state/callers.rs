@@ -7,12 +7,12 @@ use std::collections::BTreeMap;
 use prost::Message;
 
 use super::{
-    View, ViewError,
+    REGISTER_LEVEL, View, ViewError,
     command::{Done, Outcome, Rejection},
     context::Applied,
     exchange::read,
-    family::{ADDED_CALLERS, CALLERS_VERSION, Family, OFFICER_POLICY},
-    scan_prefix,
+    family::{ADDED_CALLERS, CALLERS_VERSION, Family, OFFICER_POLICY, REMOVED_CALLERS},
+    read_command_level, scan_prefix,
     writer::Writer,
 };
 use crate::{codec, pb};
@@ -47,7 +47,29 @@ pub(super) fn put_caller(
     caller: Option<Vec<u8>>,
     expected_version: u64,
 ) -> Applied {
-    put(writer, [ADDED_CALLERS, name.as_bytes()].concat(), caller, expected_version)
+    let key = [ADDED_CALLERS, name.as_bytes()].concat();
+    let removed = writer.get(Family::Rules, &key)?.filter(|_| caller.is_none());
+    let removed = removed.map(|bytes| decode::<pb::AddedCaller>(&bytes)).transpose()?;
+    let done = put(writer, key, caller, expected_version)?;
+    // The members of a group keep their certificates, when it gives way to another group.
+    if let Some(removed) = removed.filter(|it| !it.is_group)
+        && read_command_level(writer.view())? >= REGISTER_LEVEL
+    {
+        let value = codec::encode(&(writer.meta.time_ms, removed.encode_to_vec()));
+        writer.set(Family::Rules, [REMOVED_CALLERS, &done.version.to_be_bytes()].concat(), Some(value))?;
+    }
+    Ok(done)
+}
+
+/// Each caller that an operator has removed, after the time of its removal.
+pub fn read_removed_callers(view: &dyn View) -> Result<Vec<(u64, pb::AddedCaller)>, ViewError> {
+    let mut removed = Vec::new();
+    scan_prefix(view, Family::Rules, REMOVED_CALLERS, |_, value| {
+        let (at_ms, caller): (u64, Vec<u8>) = codec::decode(value)?;
+        removed.push((at_ms, decode(&caller)?));
+        Ok(true)
+    })?;
+    Ok(removed)
 }
 
 pub(super) fn put_officer_policy(writer: &mut Writer<'_>, policy: Option<Vec<u8>>, expected_version: u64) -> Applied {

@@ -259,6 +259,10 @@ pub enum Command {
     Ordered { position: LinePosition, command: Box<Command> },
     /// Replaces `Prepared` from feature version 6.
     PreparedWithKeys { prepared: Box<super::prepared::PreparedWithKeys>, command: Box<Command> },
+    /// The store gives no negative result unless a bureau has declared it loaded. Feature version 6.
+    AwaitLoad,
+    /// The state hashes differ and none has a majority. It holds until the next `ConfirmHash`. Feature version 6.
+    DoubtHash,
 }
 
 /// See `pb::SyncStep`.

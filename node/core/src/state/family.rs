@@ -116,6 +116,8 @@ pub mod sys {
     pub const HASH_MARK: &[u8] = b"mark";
     /// Present while this node's last marked hash differs from the confirmed one. Local to the node.
     pub const DIVERGED: &[u8] = b"diverged";
+    /// See `Command::DoubtHash`. Not in the state hash.
+    pub const HASH_IN_DOUBT: &[u8] = b"doubt";
     /// Why this node's data is taken for corrupt. Local to the node.
     pub const CORRUPT: &[u8] = b"corrupt";
     /// The storage layout of this database; absent = [`FIRST_LAYOUT_VERSION`](super::FIRST_LAYOUT_VERSION). Every release
@@ -357,6 +359,10 @@ pub(super) const APPROVAL_RULE: &[u8] = b"approval rule";
 pub(super) const ADDED_CALLERS: &[u8] = b"added callers/";
 /// In `Rules`: `sites::Sites`.
 pub(super) const SITES: &[u8] = b"sites";
+/// In `rules`, before the version of their removal: the callers that operators have removed. Feature version 6.
+pub(super) const REMOVED_CALLERS: &[u8] = b"removed callers/";
+/// In `rules`: see `Command::AwaitLoad`.
+pub(super) const AWAITS_LOAD: &[u8] = b"awaits its load";
 /// In `Rules`: a list of `sites::Report`.
 pub(super) const UNCHECKED_SEARCHES: &[u8] = b"unchecked searches";
 /// In `Rules`: `warnings::Acknowledgements`.

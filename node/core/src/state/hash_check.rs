@@ -47,7 +47,20 @@ pub(super) fn mark(writer: &mut Writer<'_>) -> Applied {
     Ok(writer.done_without_id(Outcome::Unchanged))
 }
 
+/// True if any node's state may be the wrong one.
+pub fn is_hash_in_doubt(view: &dyn View) -> Result<bool, ViewError> {
+    Ok(view.get(Family::Sys, sys::HASH_IN_DOUBT)?.is_some())
+}
+
+pub(super) fn doubt(writer: &mut Writer<'_>) -> Applied {
+    writer.set(Family::Sys, sys::HASH_IN_DOUBT.to_vec(), Some(Vec::new()))?;
+    Ok(writer.done_without_id(Outcome::Unchanged))
+}
+
 pub(super) fn confirm(writer: &mut Writer<'_>, majority: HashMark) -> Applied {
+    if is_hash_in_doubt(writer.view())? {
+        writer.set(Family::Sys, sys::HASH_IN_DOUBT.to_vec(), None)?;
+    }
     if let Some(own) = read_hash_mark(writer.view())?.filter(|own| own.round == majority.round) {
         let divergence = (own != majority).then_some(Divergence { own_hash: own.hash, majority_hash: majority.hash });
         writer.set(Family::Sys, sys::DIVERGED.to_vec(), divergence.as_ref().map(codec::encode))?;

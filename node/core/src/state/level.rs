@@ -1,7 +1,7 @@
 //! The cluster feature version (*level* in the code), which decides the commands that the store may use. A release that
-//! adds a command, or a new form of one, raises the version. The leader proposes [`Command::Enable`] once every member
-//! supports a version, and proposes no command of that version earlier. A rolling upgrade therefore never gives a node
-//! an entry that it cannot read.
+//! adds a command, or a new form of one, raises the version. The leader proposes [`Command::Enable`] in a new cluster, and
+//! when an operator finalises an upgrade. It proposes no command of that version earlier. A rolling upgrade therefore
+//! never gives a node an entry that it cannot read.
 
 use prost::Message;
 
@@ -158,6 +158,8 @@ impl Command {
             | Self::Revive { .. }
             | Self::NoteSync { .. }
             | Self::Ordered { .. }
+            | Self::AwaitLoad
+            | Self::DoubtHash
             | Self::PreparedWithKeys { .. } => REGISTER_LEVEL,
             Self::DueFirst { .. } => DUE_FIRST_LEVEL,
             Self::PutClusterQuota { .. } | Self::ReserveQuota { .. } => CLUSTER_QUOTA_LEVEL,
@@ -190,6 +192,7 @@ pub(super) fn enable(writer: &mut Writer<'_>, level: u32) -> Applied {
     }
     if before < REGISTER_LEVEL && level >= REGISTER_LEVEL {
         super::register::migration::begin(writer)?;
+        super::audit_review::date_names(writer)?;
     }
     Ok(writer.done_without_id(Outcome::Changed))
 }

@@ -75,7 +75,7 @@ pub use commands::{
     policy::{read_agreement, read_agreements},
     purge::purge_order,
     received::read_received_sources,
-    sources::read_source_records,
+    sources::{awaits_load, read_source_records},
     upsert::read_source,
 };
 pub use decisions::{Review, scan_reviews};
@@ -84,7 +84,7 @@ pub use erasures::{Erasure, erase_again, read_erasures, read_erasures_after, sca
 pub use feed::{
     Acknowledgement, Change, FeedEntries, FeedEntry, compactable_before, read_acknowledgement, read_acknowledgements,
 };
-pub use hash_check::{Divergence, HashMark, read_divergence, read_hash_mark};
+pub use hash_check::{Divergence, HashMark, is_hash_in_doubt, read_divergence, read_hash_mark};
 pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser_in_force};
 pub use level::{
     AGREEMENT_DUTIES_LEVEL, APPROVAL_LEVEL, AUDIT_REVIEW_LEVEL, CALLERS_LEVEL, CLUSTER_QUOTA_LEVEL, COMMAND_LEVEL,

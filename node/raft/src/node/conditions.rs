@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use alert_core::{
     mutants::NamedMutant,
-    state::{read_loss, sites::read_sites},
+    state::{is_hash_in_doubt, read_loss, sites::read_sites},
 };
 use alert_runtime::{backend::Store, health::Condition, limits::CUT_OFF_AFTER};
 use futures::FutureExt;
@@ -46,6 +46,10 @@ impl RaftNode {
         if leader != Some(self.id()) {
             health.clear(Condition::HashesDiffer);
         }
+        let removed = || format!("node {} was removed from the cluster; stop it", self.id());
+        health.set(Condition::Removed, self.was_removed().then(removed));
+        let is_in_doubt = self.storage().state.read().is_ok_and(|view| is_hash_in_doubt(&view).unwrap_or(true));
+        health.set(Condition::StateInDoubt, is_in_doubt.then_some("no read is complete while the state hashes differ"));
         let cut_off = match self.state_age() {
             Some(age) if serves_without_quorum || age < CUT_OFF_AFTER => None,
             Some(age) => Some(format!("no quorum has confirmed this node's state for {} s", age.as_secs())),

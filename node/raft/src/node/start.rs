@@ -112,11 +112,10 @@ impl RaftNode {
         let timings = options.timings;
         let machine = StateMachine::new(storage.clone());
         let clocks = Arc::new(VoterClocks::new(host.clock.clone()));
-        let known = if options.holds_feature_version { 0 } else { storage.state.release().command_level };
         let health = options.health.clone();
         health.report(Condition::ConsensusStopped, false, "running");
         storage.state.report_damage_to(&health);
-        let hello = Hello::new(options.cluster_id.clone(), own_id, incarnation, known, clocks.clone());
+        let hello = Hello::new(options.cluster_id.clone(), own_id, incarnation, clocks.clone());
         let hello = Arc::new(hello.reporting_to(health.clone(), timings.called_within()));
         let membership = storage.state.raft_meta().membership;
         hello.held.load(&*host.files, storage.directory.log_root());

@@ -106,8 +106,6 @@ pub struct Hello {
     node_id: NodeId,
     incarnation: String,
     pristine: AtomicBool,
-    /// Of commands, as this node's release knows them.
-    command_level: u32,
     members: ArcSwap<BTreeMap<NodeId, Node>>,
     pub(crate) port_links: PortLinks,
     /// Nodes that were members once, as far as this node has applied the log.
@@ -122,13 +120,7 @@ pub struct Hello {
 
 impl Hello {
     /// Without members yet, and not known to be empty.
-    pub fn new(
-        cluster_id: String,
-        node_id: NodeId,
-        incarnation: String,
-        command_level: u32,
-        clocks: Arc<VoterClocks>,
-    ) -> Self {
+    pub fn new(cluster_id: String, node_id: NodeId, incarnation: String, clocks: Arc<VoterClocks>) -> Self {
         Self {
             advertisements: Advertisements::default(),
             held: Held::default(),
@@ -137,7 +129,6 @@ impl Hello {
             node_id,
             incarnation,
             pristine: AtomicBool::new(false),
-            command_level,
             members: ArcSwap::default(),
             port_links: PortLinks::default(),
             removed: ArcSwap::default(),
@@ -219,7 +210,8 @@ impl Hello {
             wall_clock_ms: self.clocks.own_ms() as i64,
             last_log_index: self.witness.get().map_or(0, |witness| witness.last_index()),
             to_held_index: self.held_by(to),
-            command_level: self.command_level,
+            // Otherwise a leader of an older release would raise the feature version by itself.
+            command_level: 0,
             advertisement: self.advertisements.own(),
             epoch: self.epoch(),
         }
@@ -395,7 +387,7 @@ mod tests {
 
     fn node(id: NodeId, incarnation: &str, members: &[(NodeId, &str)]) -> Hello {
         let clocks = Arc::new(VoterClocks::new(Arc::new(SystemClock)));
-        let hello = Hello::new("c".into(), id, incarnation.into(), 0, clocks).reporting_to(Health::default(), WINDOW);
+        let hello = Hello::new("c".into(), id, incarnation.into(), clocks).reporting_to(Health::default(), WINDOW);
         hello.set_pristine(true);
         let nodes: BTreeMap<NodeId, Node> = members
             .iter()

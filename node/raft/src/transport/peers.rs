@@ -74,8 +74,6 @@ pub struct Connection {
     origin: Uri,
     /// Set on [`ConnectionKind::Append`].
     pub append: Option<AppendLink>,
-    /// The highest feature version that the peer lets a leader enable automatically.
-    pub command_level: u32,
     /// The highest feature version that the peer's release supports.
     pub command_level_supported: u32,
     /// The newest wire version that both ends speak.
@@ -519,7 +517,6 @@ impl Inner {
             origin,
             append: None,
             progress: Progress::default(),
-            command_level: answer.command_level,
             command_level_supported: supported.unwrap_or(answer.command_level),
             wire_version,
         };

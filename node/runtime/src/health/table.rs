@@ -82,11 +82,15 @@ conditions! {
     StateDamaged: "state", Unready, SendAway, RefuseCalls, DoNotLead, Rejoin;
     /// On the leader: the state hashes differ, and no majority says which is right.
     HashesDiffer: "state";
+    /// The leader has committed that finding, so every read has a gap.
+    StateInDoubt: "state";
     SnapshotDamaged: "snapshot", AvoidLeading, Rejoin;
     NoLeader: "leader", Unready;
     NoReads: "reads", Unready, SendAway, AvoidLeading;
     /// The members know this node by another data directory.
     UnknownDisk: "quorum", Unready, SendAway, RefuseCalls, DoNotLead;
+    /// No erasure or revocation reaches it any more.
+    Removed: "quorum", Unready, SendAway, RefuseCalls, DoNotLead;
     /// A later epoch has everything that this node has.
     Superseded: "quorum", Unready, SendAway, RefuseCalls, DoNotLead;
     /// This node is a fork of a cluster that may still work.
@@ -140,7 +144,7 @@ conditions! {
     ShippingFailed: "log shipping";
     ArchiveFailed: "audit archive";
     ArchiveIncomplete: "audit archive", Warn;
-    VersionsKept: "backup retention", Warn;
+    VersionsKept: "backup retention";
     AuditFills: "audit space", Warn;
     MemberUnreachable: "node N";
     ClockSkew: "clock of node N";
@@ -165,6 +169,7 @@ conditions! {
     SearchesUnchecked: "unchecked searches", Warn;
     LargeMessagesDropped: "large messages", Warn;
     LogFilterInvalid: "log filter", Warn;
+    UpgradeHeld: "upgrade", Warn;
 }
 
 const _: () = assert!(Condition::ALL.len() <= u128::BITS as usize, "the raised conditions fit two atomic words");

@@ -31,6 +31,8 @@ metrics! {
     CALL_DURATION: histogram = "alertstore_call_duration_seconds";
     /// Public calls rejected, by method and error code (see docs/errors.md).
     REFUSALS: counter = "alertstore_refusals_total";
+    /// Calls whose officer's token was valid.
+    TOKENS_VERIFIED: counter = "alertstore_officer_tokens_verified_total";
     /// Searches, by outcome: "complete"; "older" (from older data that the caller accepted); "incomplete" (a gap, a
     /// source that did not answer, or no quorum); "truncated" (too broad, or for a source closed to the caller);
     /// "failed" (an error of the store); "unready" (NODE_NOT_READY or STOPPING); "rejected" (bad input, no right, a

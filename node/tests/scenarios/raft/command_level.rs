@@ -1,4 +1,5 @@
-//! A rolling upgrade to a release with a new command: the command is enabled only when every member supports it.
+//! A rolling upgrade to a release with a new command: the command is enabled only by an operator, and only when
+//! every member supports it.
 
 use std::time::Duration;
 
@@ -53,8 +54,14 @@ async fn a_new_command_waits_until_every_member_knows_it_and_then_an_older_relea
             matches!(&refused, Err(Rejection::Invalid { message, .. }) if message.contains("every node")),
             "{refused:?}"
         );
+        if id > 1 {
+            world.admin(world.leader().await).finalise_upgrade(soon(10)).await.unwrap_err();
+        }
         restart_as(&mut world, id, 1).await;
     }
+    sleep(Duration::from_secs(10)).await;
+    assert_eq!(levels(&world), [0, 0, 0], "only an operator raises it");
+    world.admin(world.leader().await).finalise_upgrade(soon(10)).await.unwrap();
     world.until("it is enabled, and the learner knows that", |world| levels(world) == [1, 1, 1]).await;
     tick(&world).await.unwrap();
 

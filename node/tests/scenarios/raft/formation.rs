@@ -223,6 +223,7 @@ async fn a_removed_node_is_refused_by_those_that_stay() {
         .await;
     let term = world.admin(1).status().await.unwrap().term;
     sleep(Duration::from_secs(10)).await;
+    assert!(world.node(3).read(alert_node::backend::Level::Local, soon(1)).await.is_err(), "no erasure reaches it");
     assert_eq!(world.admin(1).status().await.unwrap().term, term, "nobody was disturbed");
     assert!(!*world.node(3).ready().borrow());
     world.write(1, 7, 1).await.unwrap().unwrap();

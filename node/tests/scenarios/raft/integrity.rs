@@ -95,9 +95,11 @@ async fn without_a_majority_for_one_hash_the_leader_reports_and_no_node_stops() 
         sleep(Duration::from_secs(1)).await;
     }
     assert!(world.health(1).is_raised(Condition::HashesDiffer), "the finding outlasts an election");
+    assert!([1, 2].iter().all(|id| world.health(*id).is_raised(Condition::StateInDoubt)));
     world.start(3).await;
     sleep(2 * ROUND).await;
     assert_eq!((damaged(&world), world.health(1).reason(Condition::HashesDiffer)), (vec![2], None));
+    assert!([1, 3].iter().all(|id| !world.health(*id).is_raised(Condition::StateInDoubt)));
 }
 
 #[tokio::test(start_paused = true)]

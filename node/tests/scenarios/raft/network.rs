@@ -65,7 +65,7 @@ async fn a_handle_is_there_at_once_and_however_many_are_made_four_connections_ar
     let nowhere = Arc::new(Nowhere::default());
     let timings = Timings::for_election_timeout(Duration::from_secs(1));
     let clocks = Arc::new(VoterClocks::new(Arc::new(SystemClock)));
-    let hello = Arc::new(Hello::new("test".into(), 1, "one".into(), 0, clocks.clone()));
+    let hello = Arc::new(Hello::new("test".into(), 1, "one".into(), clocks.clone()));
     let peers = Peers::new(hello, nowhere.clone(), timings, mpsc::unbounded_channel().0);
     let snapshots =
         SnapshotSender { no_progress: timings.no_progress, bytes_per_second: None, health: Default::default() };

@@ -157,7 +157,7 @@ impl Local {
     /// Gives a node that is not yet started the backup store, and its own disk and clock if a fault needs them.
     fn equip(&mut self, node: &NodeProcess) -> anyhow::Result<()> {
         self.configure_backups(node)?;
-        self.ops.lock().insert(node.config()?.listen.ops.to_string());
+        self.ops.lock().insert(node.config()?.listen.ops);
         node.configure(|config| config.policy.local_without_quorum = self.scenario.cluster.local_without_quorum)?;
         if let Some(mib) = self.scenario.cluster.cache_mib {
             node.configure(|config| (config.storage.block_cache_mib, config.storage.write_buffer_mib) = (mib, mib))?;
@@ -310,7 +310,7 @@ impl Injector for Local {
         if matches!(fault.kind, Kind::Replace | Kind::Restore | Kind::SiteLoss) {
             // An operator also takes a node out of Prometheus when it is gone for good.
             for node in &nodes {
-                self.ops.lock().remove(&node.config()?.listen.ops.to_string());
+                self.ops.lock().remove(&node.config()?.listen.ops);
             }
         }
         match fault.kind {

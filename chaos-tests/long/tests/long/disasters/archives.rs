@@ -204,7 +204,10 @@ async fn a_kept_log_is_complete_after_a_rejoin_and_a_lost_one_is_open_ended() {
 
     // The gap ends when the node is back, so a later alert is not in doubt.
     let who_saw = |id: &str| desk.run("auditor", &["audit", "who-saw", id]);
-    until("the end of the gap", async || who_saw(&id).talk.contains("an auditor can")).await;
+    let with_store = async || site.with_archive("auditor", &["audit", "who-saw", &id]).talk.contains("an auditor can");
+    until("the end of the gap", with_store).await;
+    let skipped = who_saw(&id);
+    assert!(skipped.talk.contains("Ask again with --store") && !skipped.talk.contains("accept"), "{skipped:?}");
     let later = site.put(2).await;
     assert_eq!(who_saw(&later).code, 0);
     let doubted = site.with_archive("auditor", &["audit", "who-saw", &id]);
@@ -214,7 +217,7 @@ async fn a_kept_log_is_complete_after_a_rejoin_and_a_lost_one_is_open_ended() {
     // Its acceptance covers only what was shown: not the records that the archive has.
     let accept = ["audit", "accept", &doubted.talk.split("accept").last().unwrap().trim_start()[..8], "--yes"];
     let accept = [&accept[..], &["--justification", "incident 7"]].concat();
-    assert_eq!(desk.run("auditor", &accept).code, 3);
+    assert_eq!(desk.run("auditor", &accept).shows(&["before the archive is read"]).code, 2);
     assert_eq!(site.with_archive("auditor", &accept).code, 0);
     let accepted = site.with_archive("auditor", &["audit", "who-saw", &id]);
     assert!(accepted.code == 0 && accepted.talk.contains("ACCEPTED GAP: an earlier log of node3"), "{accepted:?}");

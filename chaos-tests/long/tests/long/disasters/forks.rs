@@ -103,7 +103,7 @@ async fn the_wrong_user_is_refused_before_any_file_is_written() {
 async fn an_old_node_that_cannot_report_a_later_epoch_does_not_serve() {
     let site = Site::new(1);
     let old = site.node(1);
-    old.set_environment("ALERTD_HOLD_FEATURE_VERSION", "true");
+    old.set_environment("ALERTD_FIRST_FEATURE_VERSION", "0");
     site.give_store(&old);
     old.start().unwrap();
     form_when_serving(&site.cluster).await;

@@ -140,9 +140,12 @@ async fn no_key_is_rewritten_a_failure_repeats_no_upload_and_kept_versions_are_n
         ..Default::default()
     };
     let store = alert_backup::Store::open(&format!("s3://{BUCKET}/other"), &options).unwrap();
-    assert_eq!(store.keeps_deleted_since(1).await.unwrap(), None);
+    assert_eq!(store.probe_deletion(1).await.unwrap(), alert_backup::Deletion::Final);
     server.enable_versioning();
     for now_ms in [2, 3] {
-        assert_eq!(store.keeps_deleted_since(now_ms).await.unwrap(), Some(2));
+        assert_eq!(
+            store.probe_deletion(now_ms).await.unwrap(),
+            alert_backup::Deletion::Kept { deleted_ms: 2, until_ms: now_ms }
+        );
     }
 }

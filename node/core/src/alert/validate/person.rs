@@ -41,6 +41,16 @@ pub(super) fn identities(check: &mut Checker, section: &pb::IdentitySection) {
         grading(check, &role.grading);
     });
     check.each("organisations", &section.organisations, IDENTITIES_MAX, organisation);
+    let forms = section.identities.iter().flat_map(|it| &it.names);
+    let mut texts = forms.flat_map(|form| form.parts.iter().map(|it| &it.text).chain([&form.full_text]));
+    // Fewer question marks stand for a name that is not known.
+    if texts.clone().any(|it| it.chars().count() > 3 && mangled::has_lost_characters(it))
+        && !texts.any(|it| it.chars().any(char::is_alphabetic))
+    {
+        let message =
+            "every name has lost all its letters, so no search finds it; export it again as UTF-8, or omit it";
+        check.fault_at("identities", fault::LOST_CHARACTERS, message);
+    }
     if spelling::lacks_latin_form(section) {
         let message = "a search in Latin letters may miss a name in this script; add the spelling of the passport";
         check.warn_at("identities", fault::UNUSUAL, message);

@@ -9,7 +9,7 @@ use crate::{
     codec,
     limits::{LIST_ITEMS_MAX, SOURCE_MAX_AGE_DEFAULT_MS, SOURCE_RECORDS_MAX},
     state::{
-        Meta, SOURCE_GAPS_LEVEL, View, ViewError,
+        Meta, REGISTER_LEVEL, SOURCE_GAPS_LEVEL, View, ViewError,
         command::{Outcome, Rejection, SyncStep},
         context::{Applied, Context},
         family::{self, Family},
@@ -161,8 +161,21 @@ fn change(
 pub(crate) fn forget(writer: &mut Writer<'_>, caller: Option<&Caller>, system: &str) -> Applied {
     let authority = &caller.ok_or(Rejection::NotOwner)?.authority;
     let mut records = read_source_records(writer.view())?;
-    take(&mut records, system, authority).ok_or(Rejection::NotFound)?;
+    let record = take(&mut records, system, authority).ok_or(Rejection::NotFound)?;
+    if record.declares_loaded() && read_command_level(writer.view())? >= REGISTER_LEVEL {
+        await_load(writer)?;
+    }
     store(writer, &records, Outcome::Changed)
+}
+
+/// True if the store needs a bureau's declaration that it is loaded, whether or not it has one.
+pub fn awaits_load(view: &dyn View) -> Result<bool, ViewError> {
+    Ok(view.get(Family::Rules, family::AWAITS_LOAD)?.is_some())
+}
+
+pub(crate) fn await_load(writer: &mut Writer<'_>) -> Applied {
+    writer.set(Family::Rules, family::AWAITS_LOAD.to_vec(), Some(Vec::new()))?;
+    Ok(writer.done_without_id(Outcome::Changed))
 }
 
 /// A source record as it was before a sync.

@@ -76,3 +76,35 @@ fn a_state_from_before_the_upgrade_keeps_a_later_policy() {
     store.restore_before(None, vec![vec![Command::Enable { level: 5 }, policy(Some("first"), 0)]], &[]);
     assert_eq!((read_command_level(&store.view).unwrap(), store.policy_text()), (5, Some("first".into())));
 }
+
+#[test]
+fn a_removed_caller_is_remembered_from_feature_version_6() {
+    let mut store = Store::with_callers();
+    store.run(caller("desk", None, 3)).unwrap();
+    store.run(Command::Enable { level: 6 }).unwrap();
+    store.run(caller("gate", None, 4)).unwrap();
+    store.run(caller("gate", Some("bureau"), 5)).unwrap();
+    let removed = crate::state::callers::read_removed_callers(&store.view).unwrap();
+    assert_eq!(Vec::from_iter(removed.iter().map(|(at_ms, it)| (*at_ms, &*it.role))), [(store.now_ms, "search")]);
+}
+
+#[test]
+fn an_officers_name_retires_with_the_audit_records_of_its_last_day() {
+    let mut store = Store::with_callers();
+    let call =
+        |officer: &str| Command::NameOfficer { verified_by: "v".into(), officer: officer.into(), name: "N".into() };
+    let names = |store: &Store| {
+        ["undated", "left", "stays"]
+            .map(|it| crate::state::audit_review::read_officer_name(&store.view, "v", it).unwrap().is_some())
+    };
+    for command in [call("undated"), Command::Enable { level: 6 }, call("left"), call("stays")] {
+        store.run(command).unwrap();
+    }
+    let first_ms = store.now_ms;
+    store.now_ms += 3 * DAY_MS;
+    store.run(call("stays")).unwrap();
+    store.run(Command::RetireAudit { before_ms: first_ms }).unwrap();
+    assert_eq!(names(&store), [true; 3]);
+    store.run(Command::RetireAudit { before_ms: first_ms + DAY_MS }).unwrap();
+    assert_eq!(names(&store), [false, false, true]);
+}

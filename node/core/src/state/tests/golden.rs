@@ -160,6 +160,8 @@ fn commands() -> Vec<Command> {
         },
         Command::Ordered { position: LinePosition { sender: 300, position: 2 }, command: Command::Tick.into() },
         prepared(&Store::with_decisions()),
+        Command::AwaitLoad,
+        Command::DoubtHash,
     ]
 }
 

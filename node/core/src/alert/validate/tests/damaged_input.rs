@@ -29,6 +29,13 @@ fn a_damaged_name_is_accepted_with_one_warning() {
 }
 
 #[test]
+fn a_person_whose_names_have_lost_every_letter_is_rejected() {
+    let lose = |name: &mut pb::NameForm| *name = pb::NameForm { full_text: "?????? ????".into(), ..Default::default() };
+    let faults = person_with(|alert| identity_of(alert).names.iter_mut().for_each(lose));
+    assert_eq!(blocking(&faults), ["identities.identities LOST_CHARACTERS"]);
+}
+
+#[test]
 fn a_number_from_a_spreadsheet_is_accepted_with_a_warning() {
     let document = pb::IdentityDocument {
         r#type: code("document-type", "passport"),
