@@ -10,7 +10,7 @@ use super::{
     list::{Key, List, source, take_digest, temporary_file_failed},
     loss::{Details, Loss},
 };
-use crate::{App, exit::Failure};
+use crate::{App, command::exchange::if_supported, exit::Failure};
 
 /// A stored alert that has not ended.
 pub struct Held {
@@ -66,7 +66,8 @@ impl Plan {
         // A stale read would miss alerts to remove, whatever --read-level says.
         let read = Some(pb::ReadOptions { level: pb::ReadLevel::Linearizable.into(), ..Default::default() });
         let (client, gaps) = app.client.with_gaps();
-        let mut pages = client.export(pb::ExportRequest { filter: Some(filter), read, ..Default::default() });
+        let mut pages =
+            client.export(pb::ExportRequest { filter: Some(filter), read: read.clone(), ..Default::default() });
         let authority = destination.code("authority", &destination.authority);
         let is_gateway = authority.and_then(|entry| entry.attributes.get("gateway")).is_some_and(|it| it == "true");
         let own = fold(&destination.authority);
@@ -91,6 +92,8 @@ impl Plan {
                 }
             }
         }
+        // The export of a withheld source that no code list has fails without a gap.
+        if_supported(client.sources(pb::ListSourcesRequest { read, ..Default::default() }).await)?;
         let is_own = |gap: &Gap| gap.source.eq_ignore_ascii_case(&destination.source);
         if let Some(gap) = gaps.take().into_iter().find(|it| it.code == Gap::SOURCE_WITHHELD && is_own(it)) {
             list.partial = Some(format!("the source's alerts cannot be listed: {}", gap.reason));

@@ -318,7 +318,7 @@ async fn a_refused_deletion_fails_no_backup_and_retention_deletes_the_rest() {
     let error = fixture.store.prune(&newest).await.unwrap_err();
     assert!(error.to_string().contains("failed to delete"), "{error}");
     assert!(!mock.state().objects.keys().any(|it| it.contains(&first.files[0].id) || it == "backups/day-1.json"));
-    mock.state().locked.remove("backups/day-2.json");
+    mock.state().locked.retain(|it| it == "pending/day-9.json");
     assert_eq!(fixture.store.prune(&newest).await.unwrap().backups, 1);
     assert_eq!(fixture.problems(&newest).await, [""; 0]);
 }

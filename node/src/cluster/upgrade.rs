@@ -23,18 +23,12 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 const CHECK_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The feature version that each other member supports, including learners; `None` if it is unreachable.
-async fn supported_by_others(node: &RaftNode) -> Vec<(NodeId, Option<u32>)> {
+pub(super) async fn supported_by_others(node: &RaftNode) -> Vec<(NodeId, Option<u32>)> {
     let ask = async |id| {
         let connection = node.peers().connection(id, ConnectionKind::Control, CONNECT_TIMEOUT).await;
         (id, connection.ok().map(|it| it.command_level_supported))
     };
     join_all(node.other_members().into_iter().map(ask)).await
-}
-
-/// The newest feature version that the members of a new cluster support. One that is down does not hold it up.
-pub async fn first_version(node: &RaftNode) -> u32 {
-    let others = supported_by_others(node).await.into_iter().filter_map(|(_, level)| level);
-    others.fold(node.storage().state.release().command_level, u32::min).min(node.options().first_feature_version_max)
 }
 
 /// Reminds the operator of a held upgrade.

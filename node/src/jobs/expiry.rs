@@ -1,14 +1,12 @@
 //! Proposes time-driven transitions: activation, expiry, restrictions and the start of agreements. Each is an ordinary
-//! command, proposed only when a majority of the voters' clocks have reached its time. This task also proposes the
-//! first leader's built-in rules to a cluster that has none.
+//! command, proposed only when a majority of the voters' clocks have reached its time.
 
 use std::time::Duration;
 
-use alert_core::state::{command::Command, founding_for, is_founded, next_due_ms, urgent_items};
+use alert_core::state::{command::Command, next_due_ms, urgent_items};
 use tokio::time::Instant;
 
 use crate::{
-    cluster::upgrade,
     health::{Duty, Round},
     raft::RaftNode,
 };
@@ -19,28 +17,15 @@ pub const LOOK_INTERVAL: Duration = Duration::from_millis(250);
 const UNLOADED_COMMAND: Duration = Duration::from_millis(75);
 const PAUSE_MAX: Duration = Duration::from_secs(1);
 
-/// Founds the cluster, then proposes `Due`.
+/// Proposes `Due`.
 #[derive(Default)]
 pub struct Due {
-    founded: bool,
     /// The backlog has no urgent item before this key.
     scanned: Vec<u8>,
 }
 
 impl Duty<RaftNode> for Due {
     async fn round(&mut self, node: &RaftNode) -> Round {
-        // The rules go through the log, because nodes of different releases ship different ones.
-        if !self.founded && !node.inspect("the rules", is_founded).await? {
-            let (home, level) = (node.options().home, upgrade::first_version(node).await);
-            // The rules come last. Nothing is answered without them, and a new leader repeats the rest.
-            node.commit("the first feature version", Command::Enable { level }).await?;
-            if node.options().awaits_load && level >= Command::AwaitLoad.level() {
-                node.commit("the wait for the first load", Command::AwaitLoad).await?;
-            }
-            node.commit("the initial rules", founding_for(home)).await?;
-            tracing::info!(home, "installed the cluster's initial rules");
-        }
-        self.founded = true;
         let (due_ms, now_ms) =
             (node.inspect("the next due time", next_due_ms).await?.unwrap_or(u64::MAX), node.view().time_ms());
         if due_ms > now_ms {

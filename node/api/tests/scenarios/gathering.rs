@@ -39,6 +39,7 @@ fn found(answer: &Answer) -> String {
 #[tokio::test(start_paused = true)]
 async fn searches_share_a_snapshot_and_each_keeps_its_rights_result_and_audit_record() {
     let world = World::new();
+    world.run(nca(), alert_core::state::command::Command::Enable { level: alert_core::state::COMMAND_LEVEL });
     let mut alert = person(1, "discreet-check");
     alert.core.as_mut().unwrap().purposes = Vec::from_iter(code("purpose", "missing-persons"));
     world.create_alert(1, alert);

@@ -217,7 +217,7 @@ async fn a_kept_log_is_complete_after_a_rejoin_and_a_lost_one_is_open_ended() {
     // Its acceptance covers only what was shown: not the records that the archive has.
     let accept = ["audit", "accept", &doubted.talk.split("accept").last().unwrap().trim_start()[..8], "--yes"];
     let accept = [&accept[..], &["--justification", "incident 7"]].concat();
-    assert_eq!(desk.run("auditor", &accept).shows(&["before the archive is read"]).code, 2);
+    desk.refused("auditor", &accept, 2, "before the archive is read");
     assert_eq!(site.with_archive("auditor", &accept).code, 0);
     let accepted = site.with_archive("auditor", &["audit", "who-saw", &id]);
     assert!(accepted.code == 0 && accepted.talk.contains("ACCEPTED GAP: an earlier log of node3"), "{accepted:?}");

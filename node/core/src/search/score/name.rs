@@ -1,11 +1,13 @@
 //! Scores a query's name against one name of a record. Tokens are assigned one to one, best match first.
 
 mod booked;
+mod closer;
 
 use std::rc::Rc;
 
 use smallvec::SmallVec;
 
+pub use self::closer::is_a_sound_off;
 use super::{
     FULL,
     assign::{Assignment, Pairing, Pairings, Places},

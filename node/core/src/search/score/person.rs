@@ -87,8 +87,24 @@ impl<'a> Scorer<'a> {
     /// The matches of a name, as written and as retyped.
     pub fn matches_of(&self, name: &NameForm) -> impl Iterator<Item = Match> {
         let retyped = retyped::name(&name.tokens, name.tokens.iter().map(|token| token.original.as_str()));
-        let scores = self.compare(&name.tokens).into_iter().chain(retyped.and_then(|name| self.compare(&name)));
-        scores.filter_map(|score| self.matches(score, &name.traits, &name.dates))
+        let matches = |tokens: &[Token]| self.matches(tokens, self.compare(tokens), &name.traits, &name.dates);
+        matches(&name.tokens).into_iter().chain(retyped.and_then(|name| matches(&name)))
+    }
+
+    /// How one name of an alert matches, if it reaches the threshold. `score` is the result of [`Self::compare`].
+    pub fn matches(
+        &self,
+        tokens: &[Token],
+        score: Option<Rc<NameScore>>,
+        traits: &Traits,
+        dates: &[BirthDate],
+    ) -> Option<Match> {
+        let found = score.clone().and_then(|score| self.with_best_date(score, traits, dates));
+        let date = || date::best(self.query.birth_date, self.query.other_birth_date, dates.iter().copied());
+        if found.is_some() || traits.is_organisation || date() != DateMatch::Exact {
+            return found;
+        }
+        self.with_best_date(self.name.compare_closer(tokens, score.as_deref(), self.profile)?.into(), traits, dates)
     }
 
     /// True if the gender or the nationality differs from the query's.
@@ -100,8 +116,7 @@ impl<'a> Scorer<'a> {
         self.query.gender != 0 && traits.gender != 0 && self.query.gender != traits.gender
     }
 
-    /// How one name of an alert matches, if it reaches the threshold.
-    pub fn matches(&self, name: Rc<NameScore>, traits: &Traits, dates: &[BirthDate]) -> Option<Match> {
+    fn with_best_date(&self, name: Rc<NameScore>, traits: &Traits, dates: &[BirthDate]) -> Option<Match> {
         let query = self.query;
         if query.strict && self.contradicts(traits) {
             return None;

@@ -22,6 +22,8 @@ const PIECE_LETTERS_MIN: usize = 3;
 const NAME_LETTERS_MIN: usize = 4;
 /// A shorter name has not been cut to the length of a field.
 const CUT_LETTERS_MIN: usize = 10;
+/// Another spelling of a name has at most this many letters more.
+const LONGER_LETTERS_MAX: usize = 4;
 /// What the loss, addition or change of a letter costs.
 const VOWEL_COST: usize = 1;
 const CONSONANT_COST: usize = 3;
@@ -84,6 +86,20 @@ struct Piece {
 
 /// `None` if no word of `query` holds one of `record` and more.
 pub fn split(query: &[Token], record: &[Token]) -> Option<Split> {
+    split_at(query, record, occurrence)
+}
+
+/// The same with every spelling and variant of the stored words, as PYOTR for PETR. It costs ten times as much.
+pub fn split_by_sound(query: &[Token], record: &[Token]) -> Option<Split> {
+    split_at(query, record, |word, text| occurrence(word, text).or_else(|| resembling(word, text)))
+}
+
+fn split_at(
+    query: &[Token],
+    record: &[Token],
+    occurrence: impl Fn(&Token, &str) -> Option<Occurrence>,
+) -> Option<Split> {
+    let occurrence = &occurrence;
     let has = |name: &[Token], word: &Token| name.iter().any(|it| it.base == word.base);
     let mut free: Places = (0..record.len()).filter(|at| !record[*at].is_mask() && !has(query, &record[*at])).collect();
     let open = query.iter().enumerate().filter(|(_, word)| may_split(word) && !has(record, word));
@@ -159,6 +175,20 @@ fn occurrence(word: &Token, text: &str) -> Option<Occurrence> {
     exact(word.expanded())
         .or_else(|| exact(&word.base))
         .or_else(|| closest(word.base.as_bytes(), text.as_bytes(), cost_max))
+}
+
+/// The beginning or end of `text` that sounds like `word`, or is a variant of it.
+fn resembling(word: &Token, text: &str) -> Option<Occurrence> {
+    let longest = (word.base.len() + LONGER_LETTERS_MAX).min(text.len());
+    let lengths = (PIECE_LETTERS_MIN..=longest).filter(|_| word.role == Role::Name);
+    let ends = lengths.flat_map(|length| [0..length, text.len() - length..text.len()]);
+    let ranks = ends.filter_map(|range| {
+        let piece = Token::new(&text[range.clone()]);
+        let is_listed = variants::overlap(piece.variant_groups(), word.variant_groups());
+        let is_alike = is_listed || piece.skeletons().any(|own| word.skeletons().any(|it| it == own));
+        is_alike.then(|| ((!is_listed, range.len().abs_diff(word.base.len()), Reverse(range.len())), range))
+    });
+    ranks.min_by_key(|(rank, _)| *rank).map(|(_, range)| Occurrence { range, cost: CONSONANT_COST })
 }
 
 fn is_vowel(letter: u8) -> bool {

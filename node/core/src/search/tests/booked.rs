@@ -131,6 +131,25 @@ fn one_name_with_the_exact_date_forgives_one_error() {
 }
 
 #[test]
+fn the_exact_date_forgives_another_spelling_beside_a_join_or_a_typo() {
+    let born = Some(date(1981, 3, 14));
+    for (stored, asked) in [
+        ("Aleksandr Vorlanov", "VORLANOV/ALEXANDERSERGEYEVICH"),
+        ("Petr Tarvenik", "TARVENIK/PYOTRDAVID"),
+        ("Aleksey Orlendo", "ORLENDO/MARIAALEXEI"),
+        ("كريم نبيل منصور", "Mamsour"),
+        ("كريم نبيل منصور", "Karim Nabil Mamsour"),
+        ("Константин Аркадьевич Вышнегорский", "Konstantin Arkadyevich Vyshnegorsly"),
+        ("Tariq Muntasir", "Tariq Montaker"),
+    ] {
+        let mut store = Store::new();
+        let wanted = store.add(1, person(stored, born));
+        assert_eq!(store.ids(&named(asked, born)), [wanted], "{asked}");
+        assert_eq!(store.ids(&named(asked, Some(date(1962, 8, 27)))), [], "{asked}");
+    }
+}
+
+#[test]
 fn every_assigned_date_stands_for_its_year_on_either_side() {
     let real = Some(date(1958, 3, 14));
     for assigned in [(1, 1), (7, 1), (12, 31)].map(|(month, day)| Some(date(1958, month, day))) {

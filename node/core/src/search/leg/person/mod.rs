@@ -12,7 +12,7 @@ mod patterns;
 mod scan;
 mod words;
 
-use std::cmp::Reverse;
+use std::{cmp::Reverse, rc::Rc};
 
 use alert_proto::Grade;
 
@@ -94,20 +94,20 @@ pub fn search<'s>(session: &mut Session<'s>, scorer: &Scorer<'_>) -> Result<Vec<
     for pattern in patterns::gather(session, &plan, scorer)? {
         let tokens: ByWord<Token> =
             pattern.words.iter().map(|word| word.map_or(&plan.mask, |word| &word.token).clone()).collect();
-        let Some(score) = scorer.compare(&tokens) else { continue };
-        let mut known_weight = None;
+        let (score, mut known_weight) = (scorer.compare(&tokens), None);
         for name in pattern.names {
             let (traits, dates) = (name.segment.traits(name.name()), name.segment.dates(name.name()));
-            let Some(found) = scorer.matches(score.clone(), traits, dates) else { continue };
-            let weight = match known_weight {
-                Some(known) => known,
+            let Some(found) = scorer.matches(&tokens, score.clone(), traits, dates) else { continue };
+            // A name with the exact date may have got a score of its own.
+            let weight = match known_weight.take().filter(|(of, _)| Rc::ptr_eq(of, &found.name)) {
+                Some((_, known)) => known,
                 None => {
-                    let words = score.split.as_deref().unwrap_or(&query.tokens);
+                    let words = found.name.split.as_deref().unwrap_or(&query.tokens);
                     let (asked, known) = (frequencies(session, words)?, frequencies(session, &tokens)?);
-                    let alerts = session.alerts_with(ALL_ALERTS)?;
-                    *known_weight.insert(NameWeight::new(&score, (words, &asked), (&tokens, &known), alerts))
+                    NameWeight::new(&found.name, (words, &asked), (&tokens, &known), session.alerts_with(ALL_ALERTS)?)
                 }
             };
+            known_weight = Some((found.name.clone(), weight));
             let Some(ruling) = weight.rule(&found, profile) else { continue };
             let ruling = if shows_all { ruling.min(Ruling::Show(Grade::Possible)) } else { ruling };
             persons.push(Person { tail: name.alert().tail, ruling, bits: weight.bits(&found), found, name });

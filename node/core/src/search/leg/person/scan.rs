@@ -13,10 +13,11 @@ use super::{
 };
 use crate::search::{
     names::segment::{Row, Segment},
-    normalise::name::TOKENS_MAX,
+    normalise::{name::TOKENS_MAX, scripts::Script},
     score::{
         assign::{Pairings, Places},
         bound::Bound,
+        name::is_a_sound_off,
         person::Scorer,
         spacing::with_attached_letters,
         split::{self, Held},
@@ -152,7 +153,8 @@ impl<'a, 's: 'a> Scan<'a, 's> {
                 let marks = row.words.iter().map(|word| self.words.marks.get(*word));
                 let may_match = dated == Dated::Exact || self.plan.filter.may_match_several(marks);
                 let written = may_match.then(|| self.as_written(row, dated)).flatten();
-                let booked = self.as_booked(row, dated);
+                let closer = (dated == Dated::Exact).then(|| self.for_closer_look(row)).flatten();
+                let booked = closer.or_else(|| self.as_booked(row, dated));
                 self.survivors.extend(match (written, booked) {
                     (Some(one), Some(other)) => {
                         Some(Survivor { unrelated: Places(one.unrelated.0 & other.unrelated.0), ..one })
@@ -161,6 +163,25 @@ impl<'a, 's: 'a> Scan<'a, 's> {
                 });
             }
         }
+    }
+
+    /// A row with the exact date, if the scorer's closer look may find it.
+    fn for_closer_look(&mut self, row: Row<'s>) -> Option<Survivor<'s>> {
+        let (segment, query) = (self.segment, &self.scorer.query.tokens);
+        let mut matched = 0;
+        for word in row.words {
+            if self.words.marks.get(*word).matches() != 0 {
+                matched |= self.words.compared(*word).matches();
+            }
+        }
+        let open = Places(self.plan.filter.splittable & !matched);
+        let is_a_sound_off = |word: &u32| {
+            let known = &segment.words[*word as usize].token;
+            (matched != 0 || known.script != Script::Latin) && open.of(query).any(|it| is_a_sound_off(it, known))
+        };
+        let may_match = (matched != 0 || self.plan.filter.is_single)
+            && (matched != 0 && open.0 & self.plan.filter.joined != 0 || row.words.iter().any(is_a_sound_off));
+        may_match.then_some(Survivor { row, dated: Dated::Exact, unrelated: Places::default(), distance: 8 })
     }
 
     /// The row, if the query may be its words run together or cut.
