@@ -263,7 +263,7 @@ async fn received_alerts_are_withheld_and_their_erasure_survives_the_leader() {
     desk.done("policy", Form::Table, &["agreement", "suspend", ID, "--reason", "review"]);
     assert_eq!(search().shows(&["NOT FULLY SEARCHED because FR-ALERTS is unavailable"]).code, 5);
     let sync = desk.run("bureau", &["sync", "--source", "FR-ALERTS", "french.ndjson", "--dry-run"]);
-    assert_eq!(sync.shows(&["the source's alerts cannot be listed"]).code, 5);
+    assert!(sync.code == 5 && sync.talk.contains("the source's alerts cannot be listed"), "{}", sync.talk);
 
     let leader = cluster.node(cluster.wait_leader().await.unwrap()).unwrap();
     let end = pb::EndAgreementRequest { agreement_id: ID.into(), ..Default::default() };

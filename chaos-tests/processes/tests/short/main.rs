@@ -18,6 +18,7 @@ mod http_api;
 mod incident;
 mod killed;
 mod options;
+mod own_writes;
 mod readme;
 mod refused_callers;
 mod request_ids;

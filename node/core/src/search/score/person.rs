@@ -99,12 +99,12 @@ impl<'a> Scorer<'a> {
         traits: &Traits,
         dates: &[BirthDate],
     ) -> Option<Match> {
-        let found = score.clone().and_then(|score| self.with_best_date(score, traits, dates));
+        let found = score.and_then(|score| self.with_best_date(score, traits, dates));
         let date = || date::best(self.query.birth_date, self.query.other_birth_date, dates.iter().copied());
         if found.is_some() || traits.is_organisation || date() != DateMatch::Exact {
             return found;
         }
-        self.with_best_date(self.name.compare_closer(tokens, score.as_deref(), self.profile)?.into(), traits, dates)
+        self.with_best_date(self.name.compare_closer(tokens, self.profile)?.into(), traits, dates)
     }
 
     /// True if the gender or the nationality differs from the query's.

@@ -137,6 +137,7 @@ fn the_exact_date_forgives_another_spelling_beside_a_join_or_a_typo() {
         ("Aleksandr Vorlanov", "VORLANOV/ALEXANDERSERGEYEVICH"),
         ("Petr Tarvenik", "TARVENIK/PYOTRDAVID"),
         ("Aleksey Orlendo", "ORLENDO/MARIAALEXEI"),
+        ("Gulnara Tarvenik", "TARVENIK/MARIAGOULNORAISLAMOVNA"),
         ("كريم نبيل منصور", "Mamsour"),
         ("كريم نبيل منصور", "Karim Nabil Mamsour"),
         ("Константин Аркадьевич Вышнегорский", "Konstantin Arkadyevich Vyshnegorsly"),

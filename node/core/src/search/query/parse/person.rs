@@ -62,7 +62,10 @@ impl Parser {
             );
             tokens.truncate(QUERY_TOKENS_MAX);
         }
-        let is_dated = person.birth_date.as_ref().is_some_and(|date| Date::from_partial(date).is_full());
+        let is_real = |date: &pb::PartialDate| {
+            Date::from_partial(date).is_full() && !doubts::may_be_default_date(date, self.today)
+        };
+        let is_dated = person.birth_date.as_ref().is_some_and(is_real);
         if effective(&tokens).count() < 2 && !is_dated {
             let message = "a single name without a full date of birth finds only exact matches";
             self.warn(&format!("{PATH}.names"), "VAGUE", message);

@@ -21,6 +21,8 @@ use crate::{
     },
 };
 
+/// Few single names have this many letters.
+const SEVERAL_NAMES_LETTERS_MIN: usize = 14;
 /// Too many shorter phonetic keys are one symbol apart.
 const KEY_SYMBOLS_MIN: usize = 4;
 /// Two Latin words with more errors between them are two names.
@@ -39,21 +41,29 @@ pub fn is_a_sound_off(asked: &Token, known: &Token) -> bool {
 }
 
 impl AskedName<'_> {
-    /// `plain` is the result of [`Self::compare`], which was not enough.
-    pub fn compare_closer(
-        &self,
-        record: &[Token],
-        plain: Option<&NameScore>,
-        profile: &pb::SearchProfile,
-    ) -> Option<NameScore> {
-        let plain = plain.filter(|it| it.split.is_none());
-        let open = plain
-            .iter()
-            .flat_map(|it| &it.pairings)
-            .fold(Places::run(0..self.tokens.len()), |open, it| open.without(it.query));
-        let may_be_joined = plain.is_some() && open.of(self.tokens).any(split::may_be_joined);
-        let joined = may_be_joined.then(|| self.as_joined_spelling(record, profile)).flatten();
-        joined.into_iter().chain(self.as_mistyped_spelling(record, open, plain, profile)).max_by_key(|it| it.points)
+    /// For a record for which [`Self::compare`] was not enough.
+    pub fn compare_closer(&self, record: &[Token], profile: &pb::SearchProfile) -> Option<NameScore> {
+        let plain = self.as_written(record, false, profile);
+        let pairings = plain.iter().flat_map(|it| &it.pairings);
+        let open = pairings.fold(Places::run(0..self.tokens.len()), |open, it| open.without(it.query));
+        let joined =
+            Places::from_iter(open.iter().filter(|at| plain.is_some() && split::may_be_joined(&self.tokens[*at])));
+        let readings = [
+            (!joined.is_empty()).then(|| self.as_joined_spelling(record, profile)).flatten(),
+            self.without_long_words(record, joined, profile),
+            self.as_mistyped_spelling(record, open, plain.as_ref(), profile),
+        ];
+        readings.into_iter().flatten().max_by_key(|it| it.points)
+    }
+
+    /// A word that long is several names. That no split fits the record is no proof that none of them does.
+    fn without_long_words(&self, record: &[Token], joined: Places, profile: &pb::SearchProfile) -> Option<NameScore> {
+        let long =
+            Places::from_iter(joined.iter().filter(|at| self.tokens[*at].base.len() >= SEVERAL_NAMES_LETTERS_MIN));
+        let rest = (!long.is_empty()).then(|| Places::run(0..self.tokens.len()).without(long))?;
+        let tokens = Rc::<[Token]>::from_iter(rest.of(self.tokens).cloned());
+        let score = AskedName::new(&tokens).as_written(record, false, profile)?;
+        Some(NameScore { split: Some(tokens), ..score.for_exact_date() })
     }
 
     fn as_joined_spelling(&self, record: &[Token], profile: &pb::SearchProfile) -> Option<NameScore> {
