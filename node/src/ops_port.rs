@@ -6,7 +6,7 @@ use metrics_exporter_prometheus::PrometheusHandle;
 use tokio::{net::lookup_host, time::sleep};
 
 use crate::{
-    health::{Health, Phase},
+    health::{Condition, Health, Phase},
     ops::OpsServer,
     preflight::Obstacle,
 };
@@ -19,13 +19,16 @@ pub(crate) async fn open(address: String, health: &Health, metrics: PrometheusHa
     match resolve(&address).await {
         Ok(found) => task.spawn(bind(&found, &health, &metrics).await?.serve()),
         Err(error) => task.spawn(async move {
-            tracing::warn!(address, %error, "failed to resolve listen.ops; the port opens once that succeeds");
+            health.raise(Condition::OpsPortClosed, format!("failed to resolve {address} (listen.ops): {error}"));
             loop {
                 sleep(LOOKUP_PAUSE).await;
                 let Ok(found) = resolve(&address).await else { continue };
                 match bind(&found, &health, &metrics).await {
-                    Ok(server) => return server.serve().await,
-                    Err(error) => tracing::error!(%error, "failed to open the ops port"),
+                    Ok(server) => {
+                        health.clear(Condition::OpsPortClosed);
+                        return server.serve().await;
+                    }
+                    Err(error) => _ = health.raise(Condition::OpsPortClosed, error.to_string()),
                 }
             }
         }),

@@ -55,8 +55,15 @@ pub fn removed_rule((at_ms, caller): &(u64, pb::AddedCaller)) -> AddedCaller {
 
 /// A warning if a removed caller had the same holders as `added`.
 pub fn earlier_removal(added: &pb::AddedCaller, given: &Circumstances<'_>) -> Option<String> {
-    let is_alike = |it: &&(u64, pb::AddedCaller)| !added.is_whole_subject && rule(&it.1).is_within(&rule(added));
+    let is_alike = |it: &&(u64, pb::AddedCaller)| {
+        let [removed, added] = [&it.1, added].map(rule);
+        removed.is_within(&added) || added.is_within(&removed)
+    };
     let (at_ms, removed) = given.removed.iter().rfind(is_alike)?;
+    if added.is_whole_subject {
+        let is_earlier = added.valid_from.is_some_and(|it| it.seconds <= from_ms(*at_ms).seconds);
+        return is_earlier.then(|| format!("this may be a certificate of the removed caller '{}'", removed.name));
+    }
     Some(format!(
         "certificates of the removed caller '{}' that became valid until {} stay out. If the CA dates a new one back \
          that far, admit it with 'alertctl caller change --certificate'",

@@ -324,6 +324,7 @@ impl AuditBackend for AuditLog {
             }
             Ok(pb::AuditCoverage {
                 node: self.options.node_name.clone(),
+                log_id: self.held().into_iter().next_back().map(|it| it.log_id).unwrap_or_default(),
                 from: first_ms.map(from_ms),
                 until: Some(from_ms(self.host.clock.wall_ms())),
                 missing: missing.into_iter().map(Into::into).collect(),

@@ -290,6 +290,7 @@ impl AdminBackend for Admin {
     fn status(&self) -> BoxFuture<'_, Result<pb::StatusResponse, AdminError>> {
         Box::pin(async {
             self.checks.detect();
+            upgrade::detect(&self.node);
             Ok(pb::StatusResponse { checks: self.node.health().ready().1, ..self.brief_status()? })
         })
     }

@@ -33,15 +33,19 @@ pub(super) async fn supported_by_others(node: &RaftNode) -> Vec<(NodeId, Option<
 
 /// Reminds the operator of a held upgrade.
 pub async fn watch(node: RaftNode) -> Round {
+    detect(&node);
+    Some(CHECK_INTERVAL)
+}
+
+pub(super) fn detect(node: &RaftNode) {
     let is_founded = node.newest().is_ok_and(|it| is_founded(&*it.view).unwrap_or(false));
-    let held = versions(&node).ok().filter(|it| is_founded && it.holds_feature_version).map(|it| {
+    let held = versions(node).ok().filter(|it| is_founded && it.holds_feature_version).map(|it| {
         format!(
             "feature version {} of {} is held; once every node is upgraded, run 'alertctl cluster finalise-upgrade'",
             it.feature_version, it.feature_version_supported
         )
     });
     node.health().set(Condition::UpgradeHeld, held);
-    Some(CHECK_INTERVAL)
 }
 
 pub(super) fn versions(node: &RaftNode) -> Result<pb::Versions, AdminError> {

@@ -96,7 +96,9 @@ impl Selection {
             let message = format!("{store} belongs to cluster '{found}', but the configuration says '{wanted}'");
             problems.push(Error::Invalid(message));
         }
+        // Without a signature, the backup's owner is not known.
         if options.backup.is_none()
+            && !(index.signature.is_empty() && options.signatures == Signatures::Require)
             && let Ok(Some(owner)) = store.owner().await
         {
             problems.extend(owner.check(&Owner::of(&index), &store).err());
@@ -124,7 +126,8 @@ impl Selection {
         if self.position(*epoch).is_some() || self.catalogue.backups.iter().any(|it| it.state_ms > *state_ms) {
             return Ok(());
         }
-        Err(Error::Invalid(format!("no erasure list is newer than backup {id}: {MAY_COME_BACK}")))
+        let unsigned = if self.positions.contains_key(epoch) { "the log's position is not signed, and " } else { "" };
+        Err(Error::Invalid(format!("{unsigned}no erasure list is newer than backup {id}: {MAY_COME_BACK}")))
     }
 
     /// The position of `epoch`, unless it may be forged.

@@ -4,7 +4,7 @@ use alert_client::{json, pb, present};
 
 use super::{
     copy::Archives,
-    coverage::{READ_THE_STORE, accepted_by, gap_id, now_ms},
+    coverage::{accepted_by, gap_id, now_ms},
     query::Query,
 };
 use crate::{
@@ -23,7 +23,8 @@ pub async fn run(app: &App, id: &str, archives: &Archives) -> Result<Exit, Failu
     let query = Query { request, archives: archives.open(Some(app)).await?, ..Query::default() };
     let coverage = query.read(Some(app), |_| Ok(())).await?;
     if coverage.facts.has_skipped_store() {
-        return Err(Failure::usage(format!("the gap cannot be accepted before the archive is read. {READ_THE_STORE}")));
+        let remedy = coverage.how_to_read_the_store();
+        return Err(Failure::usage(format!("the gap cannot be accepted before the archive is read. {remedy}")));
     }
     let Some((gap, _)) = coverage.assess().gaps.into_iter().find(|(gap, _)| gap_id(gap) == id) else {
         let message = format!("no gap has the id {id} now; repeat the query, and give the same --store and --archive");
@@ -35,7 +36,7 @@ pub async fn run(app: &App, id: &str, archives: &Archives) -> Result<Exit, Failu
     app.confirm(&format!(
         "The gap is {extent}:\n  {reason}\nAnswers will still show it, but no longer exit with 5. This cannot be undone."
     ))?;
-    let (gap, has_read_archive) = (Some(gap.into()), coverage.facts.has_store);
+    let (gap, has_read_archive) = (Some(gap.into()), !coverage.facts.stored_logs.is_empty());
     let answer =
         app.client.accept_audit_gap(pb::AcceptAuditGapRequest { context: None, gap, has_read_archive }).await?;
     let text = answer.accepted.as_ref().map(accepted_by).unwrap_or_default();

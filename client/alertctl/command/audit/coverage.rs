@@ -12,9 +12,6 @@ use crate::{
     output::{Output, say},
 };
 
-pub const READ_THE_STORE: &str =
-    "The nodes have an archive. Ask again with --store and --identity, for their audit_store.";
-
 /// Collected while the nodes and archives are read.
 #[derive(Default)]
 pub struct Coverage {
@@ -52,7 +49,9 @@ impl Coverage {
         };
         let period_ms = field_ms(from).unwrap_or(0)..field_ms(until).unwrap_or(u64::MAX);
         let mut facts = Facts::new(scope, period_ms);
-        facts.has_store = copies.iter().any(|it| it.reader.is_some());
+        facts
+            .stored_logs
+            .extend(copies.iter().filter(|it| it.reader.is_some() || it.is_fetched).map(|it| it.log_id.clone()));
         Self { facts, has_archives: !copies.is_empty(), ..Self::default() }
     }
 
@@ -132,6 +131,14 @@ impl Coverage {
         Explained { is_accepted: acceptance.is_some(), extent, reason, sequel }
     }
 
+    pub fn how_to_read_the_store(&self) -> &'static str {
+        if self.facts.stored_logs.is_empty() {
+            return "The nodes have an archive. Ask again with --store and --identity, for their audit_store.";
+        }
+        "That store lacks a node's current log. Give the nodes' audit_store itself, and no copy. If they have several, \
+         fetch the others, and add them with --archive."
+    }
+
     fn remedy(&self, gap: &Gap) -> String {
         let (remedy, may_be_lost) = match gap.kind {
             GapKind::Unreachable => ("Ask again when the node answers.", false),
@@ -154,15 +161,15 @@ impl Coverage {
                 ("If its audit disk survives, run `audit close` there and add it with --archive.", true)
             }
             GapKind::Overwritten => ("No archive can prove that it has these records.", true),
-            _ if self.facts.has_skipped_store() => (READ_THE_STORE, false),
-            _ if self.facts.has_store => {
+            _ if self.facts.has_skipped_store() => (self.how_to_read_the_store(), false),
+            _ if !self.facts.stored_logs.is_empty() => {
                 ("The store lacks these records. If a copy has them, add it with --archive.", true)
             }
             _ => ("If an archive has these records, add it with --store or --archive.", true),
         };
         match gap.check_acceptable(now_ms()) {
             _ if !may_be_lost || self.facts.scope == Scope::Archives => remedy.into(),
-            _ if self.facts.has_skipped_store() => format!("{remedy}\n{READ_THE_STORE}"),
+            _ if self.facts.has_skipped_store() => format!("{remedy}\n{}", self.how_to_read_the_store()),
             Err(why) => format!("{remedy}\nThe gap cannot be accepted while {why}."),
             Ok(()) => {
                 let options = if self.has_archives { ", with the same archives" } else { "" };

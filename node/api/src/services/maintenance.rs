@@ -60,7 +60,7 @@ impl MaintenanceService for Api {
 impl AccessService for Api {
     async fn report(&self, request: Request<pb::AccessReportRequest>) -> Reply<pb::AccessReport> {
         self.administer(&operations::ACCESS_REPORT, request, |_, asked, _| async move {
-            Ok(self.maintenance_backend()?.access_report(asked.with_callers)?)
+            self.maintenance_backend()?.access_report(asked.with_callers)
         })
         .await
     }

@@ -45,8 +45,8 @@ pub struct Facts {
     /// For a query of one alert: when it was created, in replicated time, if that is known.
     pub alert_created_ms: Option<u64>,
     pub accepted: Vec<pb::AcceptedAuditGap>,
-    /// The reader has opened a store with logs of this cluster. It may have needed none of them.
-    pub has_store: bool,
+    /// The ids of the logs that the reader has found in a store, or fetched from one. It may have needed none of them.
+    pub stored_logs: BTreeSet<String>,
     period_ms: Range<u64>,
     /// Without their gaps.
     nodes: Vec<pb::AuditCoverage>,
@@ -201,9 +201,9 @@ impl Facts {
         Assessment { gaps, has_silent_node: self.has_silent_node }
     }
 
-    /// True if the nodes have an archive that was not read. It may fill any gap, even one that is accepted.
+    /// True if a node has an archive that was not read. It may fill any gap, even one that is accepted.
     pub fn has_skipped_store(&self) -> bool {
-        !self.has_store && self.nodes.iter().any(|node| node.has_archive)
+        self.nodes.iter().any(|node| node.has_archive && !self.stored_logs.contains(&node.log_id))
     }
 
     fn gaps(&self) -> Vec<Gap> {
@@ -375,10 +375,13 @@ mod tests {
     fn an_accepted_gap_counts_again_in_an_answer_that_skipped_the_archive() {
         let gap = pb::AuditGap::from(Gap::deleted("log", 1..9, None, Some(5)).unwrap());
         let mut facts = Facts::new(Scope::Cluster, 0..u64::MAX);
-        facts.add_node(Some(pb::AuditCoverage { missing: vec![gap.clone()], has_archive: true, ..Default::default() }));
+        let (missing, log_id) = (vec![gap.clone()], "log".into());
+        facts.add_node(Some(pb::AuditCoverage { missing, log_id, has_archive: true, ..Default::default() }));
         facts.accepted.push(pb::AcceptedAuditGap { gap: Some(gap), ..Default::default() });
         assert!(facts.assess().has_unaccepted_gap());
-        facts.has_store = true;
+        facts.stored_logs.insert("of another store".into());
+        assert!(facts.assess().has_unaccepted_gap());
+        facts.stored_logs.insert("log".into());
         assert!(!facts.assess().has_unaccepted_gap());
     }
 

@@ -170,6 +170,7 @@ conditions! {
     LargeMessagesDropped: "large messages", Warn;
     LogFilterInvalid: "log filter", Warn;
     UpgradeHeld: "upgrade", Warn;
+    OpsPortClosed: "ops port";
 }
 
 const _: () = assert!(Condition::ALL.len() <= u128::BITS as usize, "the raised conditions fit two atomic words");

@@ -192,6 +192,7 @@ async fn a_kept_log_is_complete_after_a_rejoin_and_a_lost_one_is_open_ended() {
             && site.with_archive("auditor", &["audit", "who-saw", &id, "--offline"]).data.contains(&archived)
     })
     .await;
+    assert!(std::process::Command::new("cp").args(["-a", &site.path("store"), &site.path("copy")]).status().is_ok());
     site.lose_disks(3, 3).await;
     let answer = site.with_archive("auditor", &["audit", "who-saw", &id]);
     assert!(receipts(&answer, 5).is_superset(&[kept, archived].into()));
@@ -218,6 +219,8 @@ async fn a_kept_log_is_complete_after_a_rejoin_and_a_lost_one_is_open_ended() {
     let accept = ["audit", "accept", &doubted.talk.split("accept").last().unwrap().trim_start()[..8], "--yes"];
     let accept = [&accept[..], &["--justification", "incident 7"]].concat();
     desk.refused("auditor", &accept, 2, "before the archive is read");
+    let (copy, key) = (site.path("copy"), site.path("key"));
+    desk.refused("auditor", &[&accept[..], &["--store", &copy, "--identity", &key]].concat(), 2, "current log");
     assert_eq!(site.with_archive("auditor", &accept).code, 0);
     let accepted = site.with_archive("auditor", &["audit", "who-saw", &id]);
     assert!(accepted.code == 0 && accepted.talk.contains("ACCEPTED GAP: an earlier log of node3"), "{accepted:?}");
