@@ -72,7 +72,8 @@ impl Register {
 
     async fn delete_before(&mut self, store: &Store, kept: u64) -> Result<(), Error> {
         let count = if store.is_directory() { usize::MAX } else { DELETED_MAX };
-        let mut listed = self.list_from(store, if self.cleaned < kept { self.cleaned } else { 0 }, count).await?;
+        let mut listed =
+            self.list_from(store, if self.cleaned < kept { self.cleaned.max(1) } else { 1 }, count).await?;
         listed.retain(|it| (1..kept).contains(it));
         store.delete(listed.iter().map(|it| self.name(*it)).collect()).await?;
         self.cleaned = listed.last().map_or(self.cleaned, |it| it + 1);

@@ -41,14 +41,15 @@ impl Store {
             }
         }
         let written = |name: &String| name.strip_prefix(PROBES)?.strip_prefix('/')?.parse().ok();
-        let earlier = names.iter().find_map(written);
-        let written_ms = earlier.unwrap_or(now_ms);
-        let probe = format!("{PROBES}/{written_ms}");
-        let version = match earlier {
-            Some(_) => self.objects.head(&probe.as_str().into()).await.map(|it| it.version),
-            None => self.objects.put(&probe.as_str().into(), "probe".into()).await.map(|it| it.version),
+        let (written_ms, version) = match self.earlier_probe(names.iter().find_map(written)).await? {
+            Some(earlier) => earlier,
+            None => {
+                let probe = format!("{PROBES}/{now_ms}");
+                let put = self.objects.put(&probe.as_str().into(), "probe".into()).await;
+                (now_ms, put.map_err(|error| self.failed("write", &probe, &error))?.version)
+            }
         };
-        let version = version.map_err(|error| self.failed("write or read", &probe, &error))?;
+        let probe = format!("{PROBES}/{written_ms}");
         let version = version.filter(|it| it != "null").unwrap_or_default();
         if self.delete(vec![probe.clone()]).await.is_err() {
             return Ok(Deletion::Refused { written_ms });
@@ -58,6 +59,17 @@ impl Store {
             self.put_json(&format!("{probe}.json"), &(now_ms, version)).await?;
         }
         Ok(remains)
+    }
+
+    /// The time and version of a listed probe, unless another node has deleted it since.
+    async fn earlier_probe(&self, written_ms: Option<u64>) -> Result<Option<(u64, Option<String>)>, Error> {
+        let Some(written_ms) = written_ms else { return Ok(None) };
+        let probe = format!("{PROBES}/{written_ms}");
+        match self.objects.get(&probe.as_str().into()).await {
+            Ok(found) => Ok(Some((written_ms, found.meta.version))),
+            Err(object_store::Error::NotFound { .. }) => Ok(None),
+            Err(error) => Err(self.failed("read", &probe, &error)),
+        }
     }
 
     async fn remains_of(&self, probe: &str, version: String, deleted_ms: u64, now_ms: u64) -> Result<Deletion, Error> {

@@ -43,7 +43,7 @@ impl Store {
             self.copy_missing(index, source, &unusable, &mut written).await?;
         }
         self.put(&index_name(BACKUPS, &index.id), index.encode()).await?;
-        // A store may refuse to delete young objects. Retention deletes these later.
+        // A store may refuse to delete young objects. Retention deletes them once no backup needs them.
         let _ = self.delete(unusable.into_iter().chain([pending]).collect()).await;
         Ok(written)
     }

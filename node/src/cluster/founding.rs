@@ -15,6 +15,11 @@ pub async fn found(node: RaftNode) -> Round {
     if node.inspect("the rules", is_founded).await? {
         return Some(INTERVAL);
     }
+    // A new leader may not have applied its whole log yet.
+    node.commit("a tick before the founding", Command::Tick).await?;
+    if node.inspect("the rules", is_founded).await? {
+        return Some(INTERVAL);
+    }
     let (options, own) = (node.options(), node.storage().state.release().command_level);
     // A member that is down does not hold the cluster up.
     let others = supported_by_others(&node).await.into_iter().filter_map(|(_, level)| level);

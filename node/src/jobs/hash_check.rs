@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, time::Duration};
 
-use alert_core::state::{HashMark, Meta, command::Command, read_hash_mark};
+use alert_core::state::{HashMark, Meta, command::Command, is_hash_in_doubt, read_hash_mark};
 use futures::future::join_all;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -62,9 +62,8 @@ impl HashCheck {
         });
         node.health().set(Condition::HashesDiffer, disagreement.as_ref());
         self.disagreement = disagreement;
+        self.agreed = None;
         if self.disagreement.is_some() && node.proposer().takes(&Command::DoubtHash) {
-            // A hash that was once agreed must not spare the comparison that ends the doubt.
-            self.agreed = None;
             node.commit("a disagreement of state hashes", Command::DoubtHash).await?;
         }
         let Some(hash) = majority else { return Some(()) };
@@ -79,6 +78,10 @@ impl Duty<RaftNode> for HashCheck {
     async fn round(&mut self, node: &RaftNode) -> Round {
         // The condition is cleared while the node does not lead.
         node.health().set(Condition::HashesDiffer, self.disagreement.as_ref());
+        // A doubt of an earlier leader, or one that a restore has brought along, may be over.
+        if self.disagreement.is_none() && node.inspect("the doubt about the hashes", is_hash_in_doubt).await? {
+            (self.agreed, self.due) = (None, Instant::now());
+        }
         if Instant::now() >= self.due {
             self.compare(node).await?;
             self.due = Instant::now() + self.interval;
