@@ -104,7 +104,9 @@ impl<'a> Scenario<'a> {
         let name = format!("alertd {} ({})", versions.version, versions.commit);
         let expected = succeed(Command::new(build.program("alertd")).arg("--version").output()?)?;
         ensure!(name == expected.trim(), "node {} runs {name} instead of {expected}", node.id());
-        let is_held = versions.holds_feature_version && versions.feature_version == self.feature_version;
+        // The release supports no later version, so it has nothing to hold.
+        let cannot_rise = versions.holds_feature_version || versions.feature_version_supported == self.feature_version;
+        let is_held = cannot_rise && versions.feature_version == self.feature_version;
         ensure!(is_held, "feature version {} was not held: {versions:?}", self.feature_version);
         Ok(name)
     }
