@@ -16,9 +16,9 @@ use tokio::time::sleep;
 
 use super::world::{World, soon};
 
-/// `Tick` plays the new command: it came with the first level.
+/// `Due` plays the new command: it came with the first level.
 fn release(command_level: u32) -> Release {
-    let level_of = |command: &Command| u32::from(matches!(command, Command::Tick));
+    let level_of = |command: &Command| u32::from(matches!(command, Command::Due));
     Release { command_level, level_of, ..Release::default() }
 }
 
@@ -29,9 +29,9 @@ async fn restart_as(world: &mut World, id: NodeId, command_level: u32) {
     world.until_ready(id).await;
 }
 
-async fn tick(world: &World) -> Answer {
+async fn propose_new(world: &World) -> Answer {
     let leader = world.leader().await;
-    world.node(leader).propose(store_proposal(Command::Tick), soon(5)).await.unwrap()
+    world.node(leader).propose(store_proposal(Command::Due), soon(5)).await.unwrap()
 }
 
 fn levels(world: &World) -> Vec<u32> {
@@ -49,7 +49,7 @@ async fn a_new_command_waits_until_every_member_knows_it_and_then_an_older_relea
     for id in 1..=3 {
         sleep(Duration::from_secs(10)).await;
         assert_eq!(levels(&world), [0, 0, 0], "node {id} does not know it");
-        let refused = tick(&world).await;
+        let refused = propose_new(&world).await;
         assert!(
             matches!(&refused, Err(Rejection::Invalid { message, .. }) if message.contains("every node")),
             "{refused:?}"
@@ -63,7 +63,7 @@ async fn a_new_command_waits_until_every_member_knows_it_and_then_an_older_relea
     assert_eq!(levels(&world), [0, 0, 0], "only an operator raises it");
     world.admin(world.leader().await).finalise_upgrade(soon(10)).await.unwrap();
     world.until("it is enabled, and the learner knows that", |world| levels(world) == [1, 1, 1]).await;
-    tick(&world).await.unwrap();
+    propose_new(&world).await.unwrap();
 
     let stays_out =
         |why: &str| why.contains("feature version 1") && why.contains("with the release that the other nodes run");
