@@ -188,3 +188,9 @@ fn a_revert_that_allows_a_partner_in_place_of_the_owner_sets_no_limit() {
     let revert = Step::Revert { alert: FIRST, to: 1, revive: false };
     check([sync([allowing(barrier::OMIT_FR)]), Step::Import(allowing(barrier::ALLOW)), revert, sync([allowing(0)])]);
 }
+
+#[test]
+fn a_new_number_is_reported_again_when_the_erased_one_returns_beside_it() {
+    let (erased, new) = (line(OWN, 4, 0), line(OWN, 3, 0));
+    check([sync([erased]), Step::Erase(Name { step: 1, reference: 4 }), sync([new]), sync([new, erased])]);
+}

@@ -60,10 +60,10 @@ impl Model {
 
     /// Before a sync writes `lines`. An entry that is still listed has not been renumbered.
     pub(super) fn find_ended(&mut self, lines: &[Content]) {
-        for end in self.ends.iter_mut().filter(|it| it.kind == EndKind::Closed) {
+        for end in self.ends.iter_mut().filter(|it| it.kind != EndKind::Discarded) {
             if let Some(line) = lines.iter().rfind(|it| end.is_certain(it)) {
                 (end.listed, end.guessed_in) = ((line.key, self.step), None);
-            } else {
+            } else if end.kind == EndKind::Closed {
                 // The manual does not say which of two new numbers is the entry that has had a third.
                 let alike = lines.iter().filter(|it| end.is_like(it)).count();
                 self.is_undecided |= alike > 1 && end.listed.0 != end.key;
