@@ -194,3 +194,9 @@ fn a_new_number_is_reported_again_when_the_erased_one_returns_beside_it() {
     let (erased, new) = (line(OWN, 4, 0), line(OWN, 3, 0));
     check([sync([erased]), Step::Erase(Name { step: 1, reference: 4 }), sync([new]), sync([new, erased])]);
 }
+
+#[test]
+fn another_source_may_list_a_second_case_beside_the_erased_number() {
+    let erase = Step::Erase(Name { step: 1, reference: 4 });
+    check([sync([line(OWN, 4, 0)]), erase, sync([line(RENAMED, 3, 0), line(RENAMED, 4, 0)])]);
+}

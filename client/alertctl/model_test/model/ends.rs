@@ -61,7 +61,9 @@ impl Model {
     /// Before a sync writes `lines`. An entry that is still listed has not been renumbered.
     pub(super) fn find_ended(&mut self, lines: &[Content]) {
         for end in self.ends.iter_mut().filter(|it| it.kind != EndKind::Discarded) {
-            if let Some(line) = lines.iter().rfind(|it| end.is_certain(it)) {
+            // An erasure reaches new numbers in its own source alone.
+            let is_it = |it: &&Content| end.is_certain(it) && (end.kind == EndKind::Closed || end.has_source(it));
+            if let Some(line) = lines.iter().rfind(is_it) {
                 (end.listed, end.guessed_in) = ((line.key, self.step), None);
             } else if end.kind == EndKind::Closed {
                 // The manual does not say which of two new numbers is the entry that has had a third.
