@@ -9,8 +9,8 @@ CARGO := .ci/cargo
 P ?=
 SELECTED = $(if $(P),$(addprefix -p ,$(P) workspace-features),--workspace)
 
-# The commits of the releases, oldest first: 0.1.0 to 0.5.0. `make upgrade-test` starts from each.
-RELEASE ?= ca5bf11 bdff472 3428bcad 938f1ec6 d9836971
+# The commit of the last release, 0.5.0. `make upgrade-test` starts from it.
+RELEASE ?= d9836971
 
 # `make demo KEEP=1` leaves the cluster running. The other settings choose the alerts that it imports.
 KEEP ?=
@@ -42,7 +42,7 @@ export TEST_SEED := $(shell bash -c '. .ci/env && echo $$TEST_SEED')
 # `make sim-fresh` simulates this many seeds, from TEST_SEED on. Fixed seeds are among the tests.
 FRESH_SEEDS ?= 30
 
-.PHONY: fuzz bench drill soak upgrade-test check dist package features light-client shellcheck web-lint test-deps semver-check
+.PHONY: fuzz bench drill soak upgrade-test check dist package features light-client shellcheck web-lint test-deps
 .PHONY: image kubernetes-test package-test rules-test outsider-check outsider-test python-lint partner-drill
 .PHONY: test-build test-long test-tools test-share build-all doctest model
 .PHONY: help speed quality quality-names demo test deps build fmt fmt-check clippy without-rocksdb deny sim sim-replay sim-test sim-fresh mutants
@@ -57,9 +57,8 @@ help:
 	@echo "make check         formatting, clippy and the product's in-process tests; P=alert-api selects one crate"
 	@echo "make test          the short tier: the product's in-process tests, and short tests of real clusters"
 	@echo "make test-long     the long tier: every other test, the simulations and the mutants; some need root"
-	@echo "make upgrade-test  upgrade a cluster from each release under load (RELEASE=)"
+	@echo "make upgrade-test  upgrade a cluster from the last release under load, and take it back"
 	@echo "make outsider-test build and run a service by git URL with a fresh lock, and run the README's install command"
-	@echo "make semver-check  compare the client's public API with release $(lastword $(RELEASE))"
 	@echo "make fuzz          fuzz the PAXLST, MRZ and table parsers for ten minutes each"
 	@echo "make dist          optimised programs with RocksDB linked statically, for packages and benchmarks"
 	@echo "make package       the Debian package, from the programs of make dist"
@@ -107,7 +106,7 @@ check: deps fmt-check
 
 # Outside .ci/run, because it builds the release too. FIXTURE=FILE records that release's data instead.
 upgrade-test: build
-	for release in $(RELEASE); do .ci/upgrade-test $$release $(if $(FIXTURE),--fixture "$(FIXTURE)") || exit; done
+	.ci/upgrade-test $(RELEASE) $(if $(FIXTURE),--fixture "$(FIXTURE)")
 
 # For root, this installs etcd and PostgreSQL. A peer that is missing is skipped, with a note.
 bench:
@@ -175,7 +174,7 @@ test: test-build
 	@echo "The short tier passed. It leaves these to 'make test-long':"
 	@echo "  - long tests of real clusters: disasters, power loss, rejoins, call histories, the console, guides and drills"
 	@echo "  - the simulations and the mutants"
-	@echo "  - doctests, the examples of the releases, and a service outside the workspace"
+	@echo "  - doctests, the examples of the last release, and a service outside the workspace"
 	@echo "  - the tests of the simulator, the drill tool, the harness and the benchmarks"
 	@echo "docs/testing.md lists the checks of a release, which are in neither tier."
 	@$(NAME_NOT_RUN)
@@ -295,10 +294,6 @@ outsider-test: deps
 fuzz:
 	.ci/fuzz 600 paxlst mrz table
 
-# Outside .ci/run, because it builds the tool and two versions of each crate.
-semver-check:
-	.ci/semver-check $(lastword $(RELEASE))
-
 # workspace-features enables every feature that the workspace uses. If this fails, add the missing dependency there.
 # Lines that only workspace-features has are no error: where host and target share a crate, cargo tree shows the
 # dependencies of the one that it visits first. Nor are our own packages without features.
@@ -313,7 +308,7 @@ shellcheck:
 	shellcheck --external-sources .ci/cargo .ci/cargo-deny .ci/deps .ci/env .ci/run .ci/upgrade-test .ci/web-lint \
 		.ci/python .ci/rules-test .ci/package-test .ci/kubernetes/* cluster-config/image/build-image \
 		.ci/install-test cluster-config/src/sites/install \
-		.ci/fuzz .ci/outsider-test .ci/rustc .ci/test .ci/semver-check $(addprefix cluster-config/package/,build-deb sbom postinst prerm postrm)
+		.ci/fuzz .ci/outsider-test .ci/rustc .ci/test $(addprefix cluster-config/package/,build-deb sbom postinst prerm postrm)
 
 web-lint:
 	@.ci/deps web

@@ -50,10 +50,9 @@ fn main() -> Result<(), Box<dyn Error>> {
     ]
     .map(|name| format!("alertstore/v1/{name}.proto"));
     println!("cargo:rerun-if-changed=alertstore");
-    let mut descriptors = protox::compile(&files, ["."])?;
+    let descriptors = protox::compile(&files, ["."])?;
     let out = PathBuf::from(env::var("OUT_DIR")?);
     fs::write(out.join("descriptor.bin"), prost::Message::encode_to_vec(&descriptors))?;
-    remove_verdicts(&mut descriptors);
     fs::write(out.join("unary.rs"), unary_calls(&descriptors))?;
     fs::write(out.join("parts.rs"), parts(&descriptors))?;
     fs::write(out.join("reflect.rs"), reflect::implementations(&descriptors))?;
@@ -71,14 +70,6 @@ fn main() -> Result<(), Box<dyn Error>> {
         .build_server(true)
         .compile_fds(descriptors)?;
     Ok(())
-}
-
-/// `src/verdict.rs` writes these fields. They must stay the last ones, because comments are found by position.
-fn remove_verdicts(descriptors: &mut FileDescriptorSet) {
-    let messages = descriptors.file.iter_mut().flat_map(|file| &mut file.message_type);
-    for message in messages.filter(|message| matches!(message.name(), "SearchResponse" | "KeyedAnswer")) {
-        message.field.retain(|field| !matches!(field.name(), "verdict" | "reasons"));
-    }
 }
 
 /// Which call each request belongs to. Not for the nodes among themselves, whose calls share one message.

@@ -185,23 +185,10 @@ pub fn asked(record: &pb::AuditRecord) -> Option<serde_json::Value> {
     if record.asked.is_empty() && !record.asked_hash.is_empty() {
         return None;
     }
-    // A call to a live source has the request of the operation that caused it.
-    let name = match record.operation.trim_start_matches("live-") {
-        "acknowledge-feed" => "Acknowledge".to_owned(),
-        "converse-hit" => "Converse".to_owned(),
-        "init-cluster" => "Init".to_owned(),
-        "cluster-status" => "Status".to_owned(),
-        "remove-node" => "Remove".to_owned(),
-        operation => operation.split('-').flat_map(capitalised).collect(),
-    };
-    let request = CONTRACT.get_message_by_name(&format!("alertstore.v1.{name}Request"))?;
+    let name = alert_base::operations::audited_request(record)?;
+    let request = CONTRACT.get_message_by_name(&format!("alertstore.v1.{name}"))?;
     let message = DynamicMessage::decode(request, record.asked.as_slice()).ok()?;
     serde_json::to_value(&message).ok()
-}
-
-fn capitalised(word: &str) -> impl Iterator<Item = char> + '_ {
-    let mut letters = word.chars();
-    letters.next().map(|first| first.to_ascii_uppercase()).into_iter().chain(letters)
 }
 
 #[derive(Serialize)]
@@ -229,6 +216,65 @@ mod tests {
         assert!(text.contains(r#""validFrom":"2023-11-14T22:13:20Z""#), "{text}");
         assert_eq!(from_str::<pb::Alert>(&text).unwrap(), alert);
         assert_eq!(from_str::<pb::Alert>(&to_string_pretty(&alert)).unwrap(), alert);
+    }
+
+    fn shown(operation: &str, asked: Vec<u8>) -> Option<serde_json::Value> {
+        super::asked(&pb::AuditRecord { operation: operation.into(), asked, ..Default::default() })
+    }
+
+    /// A message with a value in every field but its context, which the audit log keeps apart.
+    fn filled(message: MessageDescriptor) -> DynamicMessage {
+        use prost_reflect::{Kind, Value};
+        let mut filled = DynamicMessage::new(message.clone());
+        for field in message.fields().filter(|field| field.name() != "context" && !field.is_map()) {
+            let value = match field.kind() {
+                Kind::String => Value::String(field.name().into()),
+                Kind::Bytes => Value::Bytes(vec![7].into()),
+                Kind::Bool => Value::Bool(true),
+                Kind::Uint32 => Value::U32(7),
+                Kind::Uint64 | Kind::Fixed64 => Value::U64(7),
+                Kind::Enum(_) => Value::EnumNumber(1),
+                other => Value::default_value(&other),
+            };
+            filled.set_field(&field, if field.is_list() { Value::List(vec![value]) } else { value });
+        }
+        filled
+    }
+
+    #[test]
+    fn the_request_of_every_operation_is_shown_as_it_was_sent() {
+        for operation in alert_base::operations::ALL {
+            // A scoped search is audited as the search that it carries.
+            let name = operation.request.trim_start_matches("Scoped");
+            let request = filled(CONTRACT.get_message_by_name(&format!("alertstore.v1.{name}")).unwrap());
+            let sent = Some(serde_json::to_value(&request).unwrap());
+            assert_eq!(shown(operation.name, request.encode_to_vec()), sent, "{}", operation.method);
+            assert_eq!(shown(&format!("live-{}", operation.name), request.encode_to_vec()), sent);
+        }
+        assert_eq!(shown("scheduled-backup", Vec::new()), None);
+    }
+
+    #[test]
+    fn a_stored_put_source_record_is_told_apart_by_its_fields() {
+        use serde_json::json;
+        let (source, sync) = (String::from("UK"), Some(pb::SourceSync::default()));
+        let gap = pb::PutSourceGapRequest { source: source.clone(), ..Default::default() };
+        let clean = pb::PutSourceGapRequest { replaces: Some(9), sync, ..gap.clone() };
+        let missing = pb::PutSourceGapRequest { missing: 2, ..gap };
+        let put = pb::PutSourceRequest { source, ..Default::default() };
+        let max_age = Some(prost_types::Duration::default());
+        for (asked, expected) in [
+            (clean.encode_to_vec(), json!({"source": "UK", "replaces": "9", "sync": {}})),
+            (missing.encode_to_vec(), json!({"source": "UK", "missing": "2"})),
+            (
+                pb::PutSourceRequest { forget: true, ..put.clone() }.encode_to_vec(),
+                json!({"source": "UK", "forget": true}),
+            ),
+            (pb::PutSourceRequest { max_age, ..put.clone() }.encode_to_vec(), json!({"source": "UK", "maxAge": "0s"})),
+            (pb::PutSourceRequest { sync, ..put }.encode_to_vec(), json!({"source": "UK", "sync": {}})),
+        ] {
+            assert_eq!(shown("put-source", asked), Some(expected));
+        }
     }
 
     #[test]

@@ -6,13 +6,12 @@
 use std::sync::{LazyLock, OnceLock};
 
 #[cfg(feature = "manual")]
-#[doc(hidden)]
 pub use git_version::git_version;
 
 /// The release, such as "0.3.0".
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");
 
-#[doc(hidden)]
+/// The commit of this program, which its `main` sets.
 pub static COMMIT: OnceLock<&str> = OnceLock::new();
 
 /// Records the commit of this build: the variable `ALERTSTORE_COMMIT` at compile time, or else git's `HEAD`. Call it

@@ -77,7 +77,6 @@ pub struct ClientConfig {
 
 impl ClientConfig {
     /// The file of a caller that has a directory of its own.
-    #[doc(hidden)]
     pub fn of_caller(cluster_id: &str, seeds: Vec<String>, name: &str, role: &str, country: &str) -> Self {
         let purpose = match role {
             roles::OPERATOR => "cluster-operation",

@@ -9,7 +9,6 @@ use std::{
     time::{Duration, SystemTime},
 };
 
-use crate::tls::provider;
 use data_encoding::HEXLOWER;
 use rcgen::{
     BasicConstraints, CertificateParams, CertificateRevocationListParams, DnType, ExtendedKeyUsagePurpose, IsCa,
@@ -17,7 +16,10 @@ use rcgen::{
 };
 use rustls_pki_types::{CertificateDer, pem::PemObject};
 
-use crate::identity::{NODE_URI_PREFIX, roles};
+use crate::{
+    identity::{NODE_URI_PREFIX, roles},
+    tls::provider,
+};
 
 /// How long a development CA is valid.
 const AUTHORITY_DAYS: u64 = 10 * 365;

@@ -22,10 +22,8 @@ pub mod client;
 pub mod dev_ca;
 #[cfg(feature = "dev")]
 pub mod dev_cluster;
-#[doc(hidden)]
 pub mod expiry;
 mod fault;
-#[doc(hidden)]
 pub mod haproxy;
 pub mod identity;
 mod load;
@@ -38,7 +36,6 @@ pub mod plaintext;
 pub mod resolve;
 pub mod sample;
 mod settings;
-#[doc(hidden)]
 pub mod signing_request;
 #[cfg(feature = "cli")]
 pub mod sites;

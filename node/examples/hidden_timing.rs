@@ -28,12 +28,10 @@ use alert_core::{
         founding, read_label, read_rules,
     },
 };
-use alert_node::{
-    seam::Host,
-    storage::{
-        engine::rocks::{RocksEngines, RocksSettings},
-        state::StateStore,
-    },
+use alert_runtime::seam::Host;
+use alert_storage::{
+    engine::rocks::{RocksEngines, RocksSettings},
+    state::StateStore,
 };
 use alert_synth::{Generator, query_for, rng::Rng};
 use prost::Message;

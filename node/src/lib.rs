@@ -10,8 +10,7 @@
 //! * `officers`: the officer policy, and OpenID Connect tokens
 //! * [`audit`]: the audit log
 //!
-//! The layers below are crates of their own, re-exported here: [`api`], [`raft`], [`storage`], and the modules of
-//! `alert-runtime`.
+//! The layers below are crates of their own: `alert-api`, `alert-raft`, `alert-storage` and `alert-runtime`.
 
 #[cfg(feature = "rocksdb")]
 mod access;
@@ -29,16 +28,6 @@ mod older;
 #[cfg(feature = "rocksdb")]
 mod ops_port;
 pub mod preflight;
-pub mod raft;
 pub mod recovery;
 #[cfg(feature = "rocksdb")]
 pub mod server;
-
-pub use alert_api as api;
-pub use alert_runtime::{backend, health, limits, net, ops, seam};
-pub use alert_storage as storage;
-// The paths of earlier releases.
-pub use command::init as formation;
-#[cfg(feature = "rocksdb")]
-pub use command::{recover as lost_quorum, serve as process};
-pub use recovery::rejoin;

@@ -3,10 +3,8 @@
 use std::path::PathBuf;
 
 use alert_cluster_config::build_info;
-use alert_node::{
-    command,
-    ops::{finish_logging, signals},
-};
+use alert_node::command;
+use alert_runtime::ops::{finish_logging, signals};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand, error::ErrorKind};
 
 /// A search makes hundreds of small pieces of memory and frees them on another thread: jemalloc is a tenth faster at that.
@@ -115,18 +113,18 @@ fn main() {
     let ended = match (config, arguments.verb) {
         (Err(error), _) => Err(error),
         (Ok(config), _) if arguments.check => {
-            let checked = command::serve::check_with(&config, &arguments.options);
+            let checked = command::serve::check(&config, &arguments.options);
             checked.map(|()| Some(format!("{}: the configuration is valid", path.display())))
         }
         (Ok(config), Some(Verb::Init)) => command::init::init(&config).map(Some),
         (Ok(config), Some(Verb::Recover { yes, overrides })) => {
-            command::recover::recover_with(&config, yes, &overrides).map(Some)
+            command::recover::recover(&config, yes, &overrides).map(Some)
         }
         (Ok(config), Some(Verb::Backup { to, erasures_only })) => {
             command::backup::back_up(&config, &to, erasures_only).map(Some)
         }
         (Ok(config), Some(Verb::Restore(restore))) => restore.run(&config).map(Some),
-        (Ok(config), None) => command::serve::run_with(config, &path, &arguments.options).map(|()| None),
+        (Ok(config), None) => command::serve::run(config, &path, &arguments.options).map(|()| None),
     };
     let code = match ended {
         Ok(said) => {

@@ -2,14 +2,14 @@
 
 use std::{io, net::SocketAddr, time::Duration};
 
+use alert_runtime::{
+    health::{Condition, Health, Phase},
+    ops::OpsServer,
+};
 use metrics_exporter_prometheus::PrometheusHandle;
 use tokio::{net::lookup_host, time::sleep};
 
-use crate::{
-    health::{Condition, Health, Phase},
-    ops::OpsServer,
-    preflight::Obstacle,
-};
+use crate::preflight::Obstacle;
 
 const LOOKUP_PAUSE: Duration = Duration::from_secs(2);
 

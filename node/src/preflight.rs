@@ -8,9 +8,9 @@ use std::{
 };
 
 use alert_cluster_config::{NodeConfig, node::StorageSection};
+use alert_runtime::{ops::resources, seam::FileSystem};
+use alert_storage::data_directory::make_directory;
 use thiserror::Error;
-
-use crate::{ops::resources, seam::FileSystem, storage::data_directory::make_directory};
 
 /// File descriptors that a node needs beside its clients' connections: data files, handshakes and peers.
 const OTHER_FILES: u64 = 2048;
@@ -109,8 +109,9 @@ fn of_path(error: &io::Error) -> String {
 
 #[cfg(test)]
 mod tests {
+    use alert_runtime::seam::Host;
+
     use super::*;
-    use crate::seam::Host;
 
     #[test]
     fn a_file_in_the_place_of_a_directory_is_named_with_its_key() {

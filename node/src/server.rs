@@ -2,41 +2,43 @@
 
 use std::{collections::BTreeSet, net::SocketAddr, path::PathBuf, sync::Arc, time::Duration};
 
+use alert_api::{ApiOptions, TokenSealer};
 use alert_cluster_config::{
     NodeConfig,
     identity::roles,
     tls::{Reload, TlsError},
 };
 use alert_core::alert::UNITED_KINGDOM;
+use alert_raft::RaftOptions;
+use alert_runtime::{
+    health::{Condition, Health, Readiness},
+    net::{Port, TcpConnector, TcpServer, TlsSourceConnector, Transport},
+    ops::otlp,
+    seam::{Host, Lane},
+};
+use alert_storage::{
+    data_directory::DirectoryOptions,
+    engine::{
+        Engines,
+        rocks::{RocksEngines, RocksSettings},
+    },
+    set_aside::Disks,
+    types::Node,
+};
 use metrics_exporter_prometheus::PrometheusHandle;
 use thiserror::Error;
 use tokio::time::{Instant, sleep};
 
 use crate::{
     access::Access,
-    api::{self, ApiOptions, TokenSealer},
     assembly::{Assembly, AssemblyError, Blueprint, Extras, read_tables},
     audit::AuditOptions,
-    health::{Condition, Health, Readiness},
-    maintenance,
-    monitor::{self, home, trust::remember_crls},
-    net::{Port, TcpConnector, TcpServer, TlsSourceConnector, Transport},
+    maintenance, monitor,
+    monitor::{home, trust::remember_crls},
     officers::Policy,
-    ops::otlp,
-    ops_port,
-    preflight::{self, Obstacle},
-    raft::RaftOptions,
+    ops_port, preflight,
+    preflight::Obstacle,
     recovery::rejoin::Rejoin,
-    seam::{Host, Lane},
-    storage::{
-        data_directory::DirectoryOptions,
-        engine::{
-            Engines,
-            rocks::{RocksEngines, RocksSettings},
-        },
-        set_aside::Disks,
-        types::Node,
-    },
 };
 
 const MIB: usize = 1 << 20;
@@ -76,10 +78,6 @@ pub struct StartOptions {
     /// CAs with national roles, or else GB.
     #[arg(long, env = "ALERTD_HOME_COUNTRY", value_name = "CODE")]
     pub home_country: Option<String>,
-    /// Omit 'verdict' and 'reasons' from the HTTP search results of these callers, whose clients were generated from
-    /// release 0.2.0. Give COUNTRY/AUTHORITY/SYSTEM for each, separated by commas. Any part may be *.
-    #[arg(long, env = "ALERTD_HTTP_OMIT_VERDICT", value_name = "CALLERS")]
-    pub http_omit_verdict: Option<api::Callers>,
     /// Export the spans of calls to this OTLP/HTTP collector, such as http://127.0.0.1:4318.
     #[arg(long, env = "ALERTD_OTLP_ENDPOINT", value_name = "URL")]
     pub otlp_endpoint: Option<otlp::Endpoint>,
@@ -100,7 +98,7 @@ pub struct StartOptions {
     #[arg(long, env = "ALERTD_WAIT_TO_STOP", value_parser = clap::builder::BoolishValueParser::new())]
     pub wait_to_stop: bool,
     /// Give no negative result until a bureau runs 'alertctl sources loaded'. Default: true for a new cluster, which
-    /// remembers it. Set false only to form a cluster for development.
+    /// remembers it. False has an effect only when the cluster forms, and is for development.
     #[arg(long, env = "ALERTD_AWAIT_LOAD", value_parser = clap::builder::BoolishValueParser::new())]
     #[arg(value_name = "BOOLEAN", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
     pub await_load: Option<bool>,
@@ -185,12 +183,7 @@ pub struct Server {
 
 impl Server {
     /// Opens everything and begins to serve. Ports are bound last, but the ops port: it tells how far the start is.
-    pub async fn start(config: NodeConfig, metrics: PrometheusHandle) -> Result<Self, ServerError> {
-        Self::start_with(config, metrics, &StartOptions::default()).await
-    }
-
-    /// [`Server::start`] with options.
-    pub async fn start_with(
+    pub async fn start(
         config: NodeConfig,
         metrics: PrometheusHandle,
         options: &StartOptions,
@@ -261,7 +254,7 @@ impl Server {
             }),
             ..Default::default()
         };
-        let assembly = match (Assembly::open_with(blueprint, extras).await, rejoin.map(Box::new)) {
+        let assembly = match (Assembly::open(blueprint, extras).await, rejoin.map(Box::new)) {
             (Err(error), Some(rejoin)) => {
                 return Err(rejoin
                     .damage(&error)
@@ -292,7 +285,7 @@ impl Server {
         // Callers wait for them once, and not each for its first question.
         tables.await.expect("they are part of the program, and a test reads them");
         if let Some(port) = http_port {
-            assembly.serve_http(Box::new(port), options.http_omit_verdict.clone().unwrap_or_default());
+            assembly.serve_http(Box::new(port));
         }
         assembly.serve_callers(Box::new(client_port));
         Ok(Self { assembly, transport, sealer, options: options.clone(), config, policy, _audit_lock })

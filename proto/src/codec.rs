@@ -72,8 +72,9 @@ impl<T: Message + 'static> Encoder for VerdictEncoder<T> {
     type Item = T;
     type Error = Status;
 
-    fn encode(&mut self, message: T, into: &mut EncodeBuf<'_>) -> Result<(), Status> {
-        crate::verdict::encode_into(&message, into);
+    fn encode(&mut self, mut message: T, into: &mut EncodeBuf<'_>) -> Result<(), Status> {
+        crate::verdict::fill_verdicts(&mut message);
+        message.encode_raw(into);
         Ok(())
     }
 }

@@ -23,7 +23,6 @@ pub use constructors::InvalidDate;
 pub use findings::Findings;
 pub use gap::Gap;
 pub use grade::Grade;
-#[doc(hidden)]
 pub use node_names::NodeNames;
 pub use older::OlderData;
 pub use trace::TraceContext;

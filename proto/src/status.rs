@@ -1,18 +1,11 @@
-//! The two formats of the header `grpc-status-details-bin`.
-//!
-//! The standard one is a `google.rpc.Status` with an [`ErrorDetail`] among its details. Release 0.1.0 sent a bare
-//! `ErrorDetail`, and Rust clients of that release can read nothing else.
+//! The header `grpc-status-details-bin`: a `google.rpc.Status` with an [`ErrorDetail`] among its details.
 
 use prost::Message;
 use prost_types::Any;
-use tonic::Status;
+use tonic::{Code, Status};
 use tonic_types::pb as rpc;
 
 use crate::v1::ErrorDetail;
-
-/// Request metadata that selects the format: "standard" or "bare". Without it, tonic clients get "bare" and all others
-/// "standard".
-pub const FORMAT_HEADER: &str = "alertstore-error-format";
 
 /// The descriptors of `google.rpc`, for reflection.
 pub const DESCRIPTOR_SET: &[u8] = rpc::FILE_DESCRIPTOR_SET;
@@ -20,7 +13,7 @@ pub const DESCRIPTOR_SET: &[u8] = rpc::FILE_DESCRIPTOR_SET;
 const ERROR_DETAIL: &str = "type.googleapis.com/alertstore.v1.ErrorDetail";
 const RETRY_INFO: &str = "type.googleapis.com/google.rpc.RetryInfo";
 
-/// The [`ErrorDetail`] of a status in either format.
+/// The [`ErrorDetail`] of a status. A node of release 0.5.0 sends it bare, without the `google.rpc.Status`.
 pub fn error_detail(status: &Status) -> Option<ErrorDetail> {
     // Field 1 is a text in one format and a number in the other, so at most one of them decodes.
     let detail = ErrorDetail::decode(status.details()).ok().or_else(|| {
@@ -30,24 +23,21 @@ pub fn error_detail(status: &Status) -> Option<ErrorDetail> {
     detail.filter(|detail| !detail.code.is_empty())
 }
 
-/// The same status in the standard format; `None` if it has no [`ErrorDetail`]. A retryable error also gets a
-/// `google.rpc.RetryInfo`.
-pub fn standard(status: &Status) -> Option<Status> {
-    let detail = error_detail(status)?;
+/// A status with `detail`. A retryable error also gets a `google.rpc.RetryInfo`.
+pub fn with_detail(code: Code, message: String, detail: &ErrorDetail) -> Status {
     let mut details = vec![Any { type_url: ERROR_DETAIL.into(), value: detail.encode_to_vec() }];
     if detail.retryable {
         let retry = rpc::RetryInfo { retry_delay: Some(detail.retry_after.unwrap_or_default()) };
         details.push(Any { type_url: RETRY_INFO.into(), value: retry.encode_to_vec() });
     }
-    let standard = rpc::Status { code: status.code() as i32, message: status.message().into(), details };
-    Some(Status::with_details(status.code(), status.message(), standard.encode_to_vec().into()))
+    let details = rpc::Status { code: code as i32, message: message.clone(), details }.encode_to_vec();
+    Status::with_details(code, message, details.into())
 }
 
 #[cfg(test)]
 mod tests {
     use std::time::Duration;
 
-    use tonic::Code;
     use tonic_types::StatusExt;
 
     use super::*;
@@ -62,10 +52,10 @@ mod tests {
             ..Default::default()
         };
         let bare = Status::with_details(Code::ResourceExhausted, "busy", detail.encode_to_vec().into());
-        let converted = standard(&bare).unwrap();
+        let converted = with_detail(Code::ResourceExhausted, "busy".into(), &detail);
         assert_eq!([error_detail(&bare), error_detail(&converted)], [Some(detail.clone()), Some(detail)]);
         assert_eq!(converted.get_details_retry_info().unwrap().retry_delay, Some(delay));
         assert_eq!(rpc::Status::decode(converted.details()).unwrap().code, Code::ResourceExhausted as i32);
-        assert!(standard(&Status::internal("no detail")).is_none());
+        assert!(error_detail(&Status::internal("no detail")).is_none());
     }
 }

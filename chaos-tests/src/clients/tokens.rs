@@ -2,12 +2,9 @@
 
 use std::sync::Arc;
 
+use alert_api::{TokenKind, TokenSealer};
 use alert_client::pb;
-use alert_node::{
-    api::{TokenKind, TokenSealer},
-    backend::ClusterAbout,
-    seam::Random,
-};
+use alert_runtime::{backend::ClusterAbout, seam::Random};
 
 use crate::sim::{CLUSTER, TOKEN_KEY};
 

@@ -10,13 +10,11 @@ use std::{
     time::Duration,
 };
 
-use alert_node::{
-    seam::{Blocking, Clock, Host, Lane, Random},
-    storage::{
-        Storage,
-        data_directory::DirectoryOptions,
-        engine::{Engines, memory::MemoryEngines},
-    },
+use alert_runtime::seam::{Blocking, Clock, Host, Lane, Random};
+use alert_storage::{
+    Storage,
+    data_directory::DirectoryOptions,
+    engine::{Engines, memory::MemoryEngines},
 };
 use parking_lot::Mutex;
 use rand::{Rng, RngCore, SeedableRng, rngs::SmallRng};
@@ -206,7 +204,8 @@ mod tests {
     use std::path::Path;
 
     use alert_cluster_config::node::StorageSection;
-    use alert_node::{preflight, seam::FileSystem};
+    use alert_node::preflight;
+    use alert_runtime::seam::FileSystem;
 
     use super::*;
 

@@ -5,16 +5,8 @@
 
 use std::{error::Error, path::Path, time::Duration};
 
-use alert_node::{
-    assembly::Blueprint,
-    raft::survivors::Survivors,
-    storage::{
-        Stopped, Storage,
-        backup::{self, RestoreOptions},
-        data_directory::DirectoryOptions,
-        recover,
-    },
-};
+use alert_node::{assembly::Blueprint, recovery::survivors::Survivors};
+use alert_storage::{Stopped, Storage, backup, backup::RestoreOptions, data_directory::DirectoryOptions, recover};
 
 use super::{World, handover::written_since, process::CLUSTER};
 use crate::validate::Findings;

@@ -10,7 +10,7 @@ use std::{
 };
 
 use alert_core::alert::{Caller, Role};
-use alert_node::seam::{Accepted, Connector, Io, Listener, PeerIdentity, PeerTarget, SourceConnector, SourceTarget};
+use alert_runtime::seam::{Accepted, Connector, Io, Listener, PeerIdentity, PeerTarget, SourceConnector, SourceTarget};
 use futures::future::{BoxFuture, select_all, try_join_all};
 use parking_lot::Mutex;
 use tokio::time::sleep;

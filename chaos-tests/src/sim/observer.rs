@@ -15,14 +15,12 @@ use alert_core::{
     pb,
     state::{View, family::Family},
 };
-use alert_node::{
-    assembly::Assembly,
-    health::Condition,
-    storage::{
-        inspect::{entries, fingerprint},
-        state::StateStore,
-        types::Entry,
-    },
+use alert_node::assembly::Assembly;
+use alert_runtime::health::Condition;
+use alert_storage::{
+    inspect::{entries, fingerprint},
+    state::StateStore,
+    types::Entry,
 };
 use parking_lot::Mutex;
 use tokio::time::sleep;

@@ -6,19 +6,21 @@ use std::{
     time::Duration,
 };
 
+use alert_api::{AdmissionLimits, ApiOptions, TokenSealer};
 use alert_cluster_config::{Config, NodeConfig};
 use alert_node::{
-    api::{AdmissionLimits, ApiOptions, TokenSealer},
     assembly::{Assembly, AssemblyError, Blueprint, Extras},
     audit::AuditOptions,
+    maintenance::Setup,
+    recovery::rejoin::Rejoin,
+};
+use alert_raft::{RaftOptions, Timings, options::LogBounds};
+use alert_runtime::{
     backend::{Deadline, Level, Store},
     health::Condition,
-    maintenance::Setup,
     net::Transport,
-    raft::{RaftOptions, Timings, options::LogBounds},
-    rejoin::Rejoin,
-    storage::{data_directory::DirectoryOptions, engine::memory::MemoryEngines, types::Node},
 };
+use alert_storage::{data_directory::DirectoryOptions, engine::memory::MemoryEngines, types::Node};
 use object_store::memory::InMemory;
 use tokio::time::sleep;
 
@@ -104,7 +106,7 @@ async fn run_fork(mistake: Mistake, machine: &Arc<Machine>, around: &Surrounding
     let assembly = open(blueprint, None, around).await?;
     serve(&assembly, &node_name(machine.id), &around.directory).await?;
     *machine.mistake.lock() = None;
-    alert_node::backend::Store::ready(&assembly.node).wait_for(|is_ready| *is_ready).await?;
+    alert_runtime::backend::Store::ready(&assembly.node).wait_for(|is_ready| *is_ready).await?;
     around.observer.violation(mistake::RULE, format!("the fork of node {} serves", machine.id));
     std::future::pending().await
 }
@@ -142,7 +144,7 @@ pub(super) async fn open(
         Some(alert_backup::Store::simulated(Arc::new(Bucket::new(around.objects.clone(), u64::from_le_bytes(seed)))));
     let mut extras = Extras::default();
     (extras.monitor.home, extras.rejoin, extras.backups) = (Some(raft.home), rejoin, Some(backups));
-    Assembly::open_with(blueprint, extras).await
+    Assembly::open(blueprint, extras).await
 }
 
 pub(super) async fn serve(assembly: &Assembly, name: &str, directory: &Directory) -> io::Result<()> {
@@ -166,7 +168,7 @@ pub(super) fn blueprint(machine: &Arc<Machine>, around: &Surroundings) -> Bluepr
     let mut directories =
         DirectoryOptions { log: LOG.into(), state: STATE.into(), cluster_id: CLUSTER.into(), node_id: id };
     directories.node_id =
-        alert_node::storage::set_aside::Disks { data: directories.clone(), audit: AUDIT.into() }.raft_id(&*host.files);
+        alert_storage::set_aside::Disks { data: directories.clone(), audit: AUDIT.into() }.raft_id(&*host.files);
     let mut raft = RaftOptions::new(CLUSTER, directories.node_id, node, Timings::for_election_timeout(ELECTION));
     raft.log = around.log;
     (raft.admits_rejoins, raft.has_backup_store, raft.has_audit_store) = (true, true, true);
@@ -194,4 +196,11 @@ pub(super) fn blueprint(machine: &Arc<Machine>, around: &Surroundings) -> Bluepr
         },
         host,
     }
+}
+
+/// Opens a node without a backup store, a rejoin or a disk reserve.
+pub(super) async fn open_plain(blueprint: Blueprint) -> Result<Assembly, AssemblyError> {
+    let mut extras = Extras::default();
+    extras.monitor.disk_reserve_mib = Some(0);
+    Assembly::open(blueprint, extras).await
 }

@@ -3,7 +3,6 @@
 use std::{cell::Cell, rc::Rc, sync::Arc, time::Duration};
 
 use alert_client::pb;
-use alert_node::assembly::Assembly;
 use alert_synth::plain;
 use rand::Rng;
 
@@ -25,7 +24,8 @@ async fn run_node(machine: Arc<Machine>, around: Surroundings, before: Before, h
     (node.raft.has_backup_store, node.raft.has_audit_store) = (has_store, has_store);
     node.raft.cluster.initial_members = NODES.map(|id| address(id, RAFT_PORT)).into();
     before.prepare(&mut node).await?;
-    let assembly = if has_store { process::open(node, None, &around).await? } else { Assembly::open(node).await? };
+    let assembly =
+        if has_store { process::open(node, None, &around).await? } else { process::open_plain(node).await? };
     process::serve(&assembly, &node_name(machine.id), &around.directory).await?;
     Err(assembly.failed().await.to_string().into())
 }

@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use alert_cluster_config::identity::REJOIN_ID_STEP;
-use alert_node::{seam::FileSystem, storage::data_directory::mark_suspect};
+use alert_runtime::seam::FileSystem;
+use alert_storage::data_directory::mark_suspect;
 use rand::Rng;
 
 use super::{

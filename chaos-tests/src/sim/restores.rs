@@ -12,14 +12,8 @@ use std::{
 
 use alert_client::{AlertClient, Error, pb, present};
 use alert_core::alert::{Caller, Role};
-use alert_node::{
-    assembly::{Assembly, Blueprint},
-    storage::{
-        Stopped,
-        backup::{self, RestoreOptions},
-        data_directory::DirectoryOptions,
-    },
-};
+use alert_node::assembly::Blueprint;
+use alert_storage::{Stopped, backup, backup::RestoreOptions, data_directory::DirectoryOptions};
 use alert_synth::{codes::some_code, plain};
 use rand::{Rng, seq::SliceRandom};
 use tokio::time::sleep;
@@ -90,7 +84,7 @@ async fn run_node(machine: Arc<Machine>, around: Surroundings, before: Before) -
         node.raft.cluster.initial_members = vec![address(machine.id, RAFT_PORT)];
     }
     before.prepare(&mut node).await?;
-    let assembly = Assembly::open(node).await?;
+    let assembly = super::process::open_plain(node).await?;
     process::serve(&assembly, &node_name(machine.id), &around.directory).await?;
     Err(assembly.failed().await.to_string().into())
 }

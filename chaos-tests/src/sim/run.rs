@@ -9,7 +9,8 @@ use std::{
     time::Duration,
 };
 
-use alert_node::seam::FileSystem;
+use alert_core::mutants::Mutant;
+use alert_runtime::seam::FileSystem;
 
 use super::{
     SimTime, World,
@@ -104,9 +105,9 @@ fn whole(seed: u64, plan: Plan, world: &mut World) -> Run {
     if let Err(broken) = course(world, &mut nemesis, &plan, &mut findings) {
         findings.violation("no part of the simulation fails", world.time.now_us(), broken);
     }
-    let ignores_witness = alert_core::mutants::NamedMutant::WITNESS_IGNORED.is_planted();
+    let ignores_witness = Mutant::WitnessIgnored.is_planted();
     // The judge has none of the planted bugs.
-    alert_core::mutants::Mutant::plant(None);
+    Mutant::plant(None);
     let is_well = findings.violations.is_empty();
     let load = Load::of(&world.recorder);
     load.judge(&mut findings);
@@ -114,7 +115,7 @@ fn whole(seed: u64, plan: Plan, world: &mut World) -> Run {
     findings.merge(check_levels(&load.history, CLOCK_ERROR_US));
     findings.merge(replay(world, &plan, &load, is_well));
     if ignores_witness {
-        alert_core::mutants::plant("witness-ignored");
+        Mutant::plant(Some(Mutant::WitnessIgnored));
     }
     if let Some(rollback) = world.rollback.take().filter(|_| is_well)
         && let Err(broken) = rollback.check(world, &mut findings)

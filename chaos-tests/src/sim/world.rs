@@ -11,7 +11,7 @@ use std::{
 
 use alert_client::AlertClient;
 use alert_core::alert::Caller;
-use alert_node::raft::options::LogBounds;
+use alert_raft::options::LogBounds;
 use rand::{Rng, SeedableRng, rngs::SmallRng};
 use turmoil::{Builder, Protocol, Segment, Sim};
 

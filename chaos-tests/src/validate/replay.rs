@@ -13,7 +13,7 @@ use alert_core::{
         full_hash, read_agreement, read_label,
     },
 };
-use alert_node::storage::{inspect::batch_of, types::Entry};
+use alert_storage::{inspect::batch_of, types::Entry};
 
 use super::{Findings, expiry::Expiries, feed::judge_feed, sight::judge_search, staleness};
 use crate::model::{Acknowledged, Followed, Searched};

@@ -155,7 +155,7 @@ pub async fn duplicates(app: &App, arguments: Duplicates) -> Result<Exit, Failur
     let answer = app.client.check_duplicates(request).await?;
     app.output.message(&answer, |answer| {
         let found =
-            pb::SearchResponse { sources: answer.sources.clone(), answer: answer.answer.clone(), warnings: Vec::new() };
+            pb::SearchResponse { sources: answer.sources.clone(), answer: answer.answer.clone(), ..Default::default() };
         present::search(&found)
     })?;
     // More candidates than fit are no failure.

@@ -46,7 +46,7 @@ impl AlertClient {
         let mut request = query.into();
         fill_context(&mut request.context, self.defaults(), self.routing().random());
         let context = request.context.clone();
-        let pb::SearchResponse { answer, sources, warnings } = self.search(request).await?;
+        let pb::SearchResponse { answer, sources, warnings, .. } = self.search(request).await?;
         let found = pb::KeyedAnswer { sources, warnings, ..Default::default() };
         Ok(SearchResult::new(self, context, BatchAnswer { answer: found, context: answer.map(Into::into) }))
     }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use alert_client::{Bytes, pb, tonic::Status};
 use alert_core::state::command::{Answer, Proposal};
-use alert_node::backend::{
+use alert_runtime::backend::{
     Applied, BoxFuture, ClusterAbout, Deadline, ForwardError, ForwardedCaller, Leadership, Level, NodeAbout,
     ProposeError, ReadError, ReadHandle, Store,
 };
@@ -64,14 +64,6 @@ impl Store for FaultyStore {
     fn topology(&self) -> pb::Topology {
         let no_quorum = if self.has_quorum() { "" } else { "no quorum: node 1 reaches 1 of 3 voters and needs 2" };
         pb::Topology { no_quorum: no_quorum.into(), ..self.real.topology() }
-    }
-
-    fn has_runs(&self) -> bool {
-        self.real.has_runs()
-    }
-
-    fn has_outbox(&self) -> bool {
-        self.real.has_outbox()
     }
 
     fn leadership(&self) -> watch::Receiver<Leadership> {

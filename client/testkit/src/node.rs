@@ -9,16 +9,18 @@ use std::{
     time::Duration,
 };
 
+use alert_api::{ApiOptions, TokenSealer};
 use alert_node::{
-    api::{ApiOptions, TokenSealer},
     assembly::{Assembly, Blueprint, Extras, read_tables},
     audit::AuditOptions,
+};
+use alert_raft::{RaftOptions, Timings};
+use alert_runtime::{
     backend::AdminBackend,
     net::{Port, TcpConnector, TcpServer, Transport},
-    raft::{RaftOptions, Timings},
     seam::Host,
-    storage::{data_directory::DirectoryOptions, engine::memory::MemoryEngines, types::Node},
 };
+use alert_storage::{data_directory::DirectoryOptions, engine::memory::MemoryEngines, types::Node};
 use tokio::{
     net::TcpListener,
     runtime,
@@ -121,7 +123,7 @@ async fn serve(
     let mut extras = Extras::default();
     extras.monitor.disk_reserve_mib = Some(0);
     extras.wrap_store = Some(Box::new(|real| Arc::new(FaultyStore { real, fault })));
-    let assembly = Assembly::open_with(blueprint, extras).await?;
+    let assembly = Assembly::open(blueprint, extras).await?;
     let admin = &assembly.admin;
     admin.init(deadline).await?;
     admin.finalise_upgrade(deadline).await?;

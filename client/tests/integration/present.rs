@@ -122,6 +122,7 @@ fn candidates_show_what_the_roadside_needs() {
             message: "the check digit of the number does not fit".into(),
             warning: true,
         }],
+        ..Default::default()
     };
     golden("candidates.txt", &present::search(&answer));
 }

@@ -159,7 +159,6 @@ impl Example {
 
 impl Anchors {
     /// `caller` under each CA that may certify it. If it names a CA, only that one counts.
-    #[doc(hidden)]
     pub fn choices_for(&self, caller: &AddedCaller) -> Vec<AddedCaller> {
         let fits = |it: &&Anchor| if caller.ca.is_empty() { it.allows(&caller.rule) } else { caller.is_under(it) };
         let under = |it: &Anchor| AddedCaller {
@@ -171,13 +170,11 @@ impl Anchors {
     }
 
     /// The rules in the node's files.
-    #[doc(hidden)]
     pub fn file_rules(&self) -> impl Iterator<Item = &IdentityRule> {
         self.list().iter().flat_map(|it| &it.rules)
     }
 
     /// True if the files give a role to every certificate that meets the conditions of `caller`.
-    #[doc(hidden)]
     pub fn shadows(&self, caller: &AddedCaller) -> bool {
         let Some(own) = self.list().iter().find(|it| it.name() == caller.ca) else { return false };
         let mut rules = self.list().iter().filter(|it| !it.keys.is_disjoint(&own.keys)).flat_map(|it| &it.rules);
@@ -225,7 +222,6 @@ impl Anchors {
     }
 
     /// The identity that `example` would have if `added` were the list. It is not noted as a recent caller.
-    #[doc(hidden)]
     pub fn preview(&self, example: &Example, added: &[AddedCaller]) -> Result<Identity, IdentityError> {
         self.identify_with(&example.0, UnixTime::now(), added)
     }

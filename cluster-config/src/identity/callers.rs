@@ -89,7 +89,6 @@ impl RecentCallers {
     }
 
     /// Notes a caller that has rejected this node's certificate. It has then sent none, so only its address is known.
-    #[doc(hidden)]
     pub fn note_distrust(&self, from: IpAddr, now: UnixTime) {
         let subject = format!("a caller at {from}");
         let key = (Vec::new(), [subject.clone(), String::new(), String::new()]);

@@ -23,7 +23,6 @@ mod revocation;
 pub mod roles;
 mod subject;
 
-#[doc(hidden)]
 pub use added::{AddedCaller, AddedCallers, Example};
 pub use anchor::{Anchor, Anchors, Binding};
 pub use callers::{RecentCaller, RecentCallers};

@@ -15,8 +15,6 @@ mod validate;
 
 use std::path::Path;
 
-use serde::{Deserialize, Serialize};
-
 pub use backup::{BackupSection, NO_STORE};
 pub use environment::Environment;
 pub use live_source::LiveSourceTls;
@@ -25,6 +23,7 @@ pub use sections::{
     AdvertiseSection, ClientCa, ClusterSection, LimitsSection, ListenSection, LogFormat, LogSection, NodeSection,
     PolicySection, RaftSection, StorageSection, TlsSection,
 };
+use serde::{Deserialize, Serialize};
 
 use crate::{fault::Fault, identity::roles, load::Config, settings::SectionDoc};
 

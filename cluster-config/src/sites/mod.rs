@@ -15,7 +15,6 @@ mod order;
 mod own_keys;
 mod package;
 mod plan;
-#[doc(hidden)]
 pub mod rehearsal;
 mod requests;
 
@@ -60,7 +59,6 @@ pub fn generate(description: &Path, out: &Path) -> Result<String> {
 }
 
 /// [`generate`], which also signs the requests for the CAs whose private keys are in the files `ca_keys`.
-#[doc(hidden)]
 pub fn generate_and_sign(description: &Path, out: &Path, ca_keys: &[PathBuf]) -> Result<String> {
     let mut plan = Plan::read(description)?;
     let signers = ca_keys.iter().map(|it| Signer::read(&plan, it)).collect::<Result<Vec<_>>>()?;

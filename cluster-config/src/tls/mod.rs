@@ -98,7 +98,6 @@ pub fn explain(error: &std::io::Error) -> String {
 }
 
 /// True if a handshake failed because the caller rejected this node's certificate.
-#[doc(hidden)]
 pub fn is_distrust(error: &std::io::Error) -> bool {
     use AlertDescription as Alert;
     matches!(

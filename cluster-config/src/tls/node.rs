@@ -111,13 +111,11 @@ impl NodeTls {
     }
 
     /// The callers that operators have added to the cluster. They outlast reloads.
-    #[doc(hidden)]
     pub fn added_callers(&self) -> &AddedCallers {
         &self.own.lists.added
     }
 
     /// Everything in this node's files that expires, and the certificates of its recent callers.
-    #[doc(hidden)]
     pub fn expiries(&self, now_s: i64) -> Vec<Expiry> {
         let set = self.current();
         let mut ends = vec![(Kind::Node, self.own.name.clone(), End::of(&set.key.cert))];
@@ -212,7 +210,6 @@ impl NodeTlsSet {
     }
 
     /// One sentence for each CA whose delta CRLs are not applied.
-    #[doc(hidden)]
     pub fn delta_warnings(&self) -> Vec<String> {
         self.trust.delta_warnings()
     }

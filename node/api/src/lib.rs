@@ -1,36 +1,47 @@
-//! The gRPC services. They reach the rest of the node only through the traits of [`alert_runtime::backend`].
+//! The API. It reaches the rest of the node only through the traits of [`alert_runtime::backend`]. Each module imports
+//! only those listed after it.
 //!
-//! * `server`: the client port; `http`: the HTTP/JSON API in front of the same services; `port`: their connections
-//! * `methods`: the table of methods that both ports call; `grpc`: their framing on the client port
-//! * `request`: the caller, context and deadline of a call; `admission`: quotas, queues and connection slots
-//! * `pipeline`: the steps that all services share; `services`: one module for each service
-//! * `live`: calls to live sources; `exchange`: the leader's tasks that follow feeds and deliver hits
-//! * `errors`: the error codes of docs/errors.md; `tokens`, `receipts`: encrypted tokens, cursors and audit receipts
+//! * `transport`: gRPC, HTTP, the multiplexed stream and forwarded writes
+//! * `services`: the handlers of the [operations](alert_core::operations)
+//! * `pipeline`: the state and the steps that all handlers share
+//! * `outbound`: connections to other stores; `admission`: quotas, queues and connection slots
+//! * `request`: the caller, context, deadline and tokens of a call
+//! * `errors`: the error codes of docs/errors.md
 
 mod admission;
-mod direct_search;
-mod error_format;
 mod errors;
-mod exchange;
-mod grpc;
-mod http;
-#[doc(hidden)]
-pub mod internal;
-mod live;
-mod methods;
+mod outbound;
 mod pipeline;
-mod port;
-mod receipts;
-mod rejections;
 mod request;
-mod server;
 mod services;
-mod tokens;
+mod transport;
 
-pub use admission::AdmissionLimits;
-pub use errors::{ApiError, CodeRow, ErrorCode, detail_of};
-pub use http::{Callers, serve as serve_http, serve_with as serve_http_with};
-pub use pipeline::unary::{Api, ApiOptions, ApiParts};
-pub use request::peer::Peer;
-pub use server::serve;
-pub use tokens::{TokenKind, TokenSealer};
+pub use admission::{Account, Admission, AdmissionLimits, Class};
+pub use errors::{ApiError, ApiResult, ErrorCode, detail_of};
+pub use pipeline::{
+    access::{AccessBackend, Circumstances},
+    api::{Api, ApiOptions, ApiParts},
+    call::Call,
+    frame::Frame,
+    officer::{OfficerPolicy, Verified},
+    stream::AnswerStream,
+    worker::Gone,
+};
+pub use request::{
+    peer::Peer,
+    public::PublicRequest,
+    tokens::{TokenKind, TokenSealer},
+};
+pub use services::{alerts::Filter, feed::revision_of_cursor, statistics::Counter};
+pub use transport::{methods::Served, server::serve};
+
+/// The HTTP port, and the parts from which its OpenAPI file is generated.
+pub mod http {
+    pub use crate::transport::http::{
+        json::message,
+        routes::{ROUTES, Route},
+        serve,
+        transcode::TIMEOUT_HEADER,
+        writer::Writer,
+    };
+}

@@ -4,7 +4,6 @@
 //! says which blocks a query can skip. Every function that takes a [`Disk`] blocks.
 
 mod closing;
-#[doc(hidden)]
 pub mod completeness;
 mod directory;
 mod disk;

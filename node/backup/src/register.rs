@@ -65,11 +65,6 @@ impl Register {
         Ok(())
     }
 
-    /// [`Self::write`] while nodes of release 0.3.0 may share the value.
-    pub async fn write_in_place(&mut self, store: &Store, value: &impl Serialize) -> Result<(), Error> {
-        if self.generation == 0 { store.put_json(&self.name(0), value).await } else { self.write(store, value).await }
-    }
-
     async fn delete_before(&mut self, store: &Store, kept: u64) -> Result<(), Error> {
         let count = if store.is_directory() { usize::MAX } else { DELETED_MAX };
         let mut listed =

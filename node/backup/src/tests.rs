@@ -259,8 +259,8 @@ async fn a_sealed_audit_file_is_read_in_parts_and_replaces_its_ranges_only_while
 async fn a_position_continues_that_of_an_earlier_release_in_few_objects() {
     let (fixture, mut writers) = (Fixture::new(), [Position::register(1), Position::register(1)]);
     let (store, at) = (&fixture.store, |last_index| Position { epoch: 1, last_index, ..Position::default() });
-    Position::register(11).write_in_place(store, &Position { epoch: 11, ..at(0) }).await.unwrap();
-    writers[0].write_in_place(store, &at(0)).await.unwrap();
+    store.put_json("positions/11.json", &Position { epoch: 11, ..at(0) }).await.unwrap();
+    store.put_json("positions/1.json", &at(0)).await.unwrap();
     assert_eq!(store.list("positions").await.unwrap(), ["positions/1.json", "positions/11.json"]);
     for index in 0..96 {
         let writer = &mut writers[index as usize / 40 % 2];

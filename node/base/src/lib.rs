@@ -5,6 +5,7 @@
 //! * [`audit`]: the audit log's format and its verifier
 //! * [`fault`], [`limits`], [`text`]: validation error codes, size limits and forbidden characters
 //! * [`fields`]: field names in agreements
+//! * [`operations`], [`role`]: the table of the API's operations, and the roles that may call them
 //! * [`party`]: codes and names of countries and organisations
 //! * [`readings`]: the names and numbers within the text of one field
 //! * [`spelling`]: case-insensitive comparison, and suggestions for unknown values
@@ -14,17 +15,17 @@
 
 pub mod attachment;
 pub mod audit;
-#[doc(hidden)]
 pub mod doubts;
 pub mod fault;
 pub mod fields;
 pub mod lapse;
 pub mod limits;
-#[doc(hidden)]
 pub mod mangled;
 pub mod mutants;
+pub mod operations;
 pub mod party;
 pub mod readings;
+pub mod role;
 pub mod spelling;
 pub mod spreadsheet;
 pub mod text;

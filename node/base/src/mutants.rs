@@ -26,8 +26,6 @@ mutants! {
     AcknowledgeBeforeSync = "acknowledge-before-fsync";
     /// A vote is not synced.
     VoteNotSynced = "vote-not-synced";
-    /// A restarted leader resumes its term. It has no effect, because openraft cannot do that, and is not in [`names`].
-    LeaderRestore = "leader-restore";
     /// A linearizable read is answered from whatever is here.
     LocalAsLinearizable = "local-as-linearizable";
     /// The age of a state counts from the probe's answer, not from when it was sent.
@@ -58,6 +56,30 @@ mutants! {
     ErasedKeyLeft = "erased-key-left";
     /// Node 2 applies each entry with a time one millisecond later, so its state diverges.
     ApplyDiverges = "apply-diverges";
+    /// A write's audit record goes only to the log of the node that took the call.
+    AuditNotReplicated = "audit-not-replicated";
+    /// The audit outbox is trimmed without waiting for the copies.
+    OutboxTrimmedEarly = "outbox-trimmed-early";
+    /// A node that has set its data aside starts again with its old id and incarnation.
+    RejoinKeepsIdentity = "rejoin-keeps-identity";
+    /// The leader takes a follower's ReadIndex request as confirmation, without checking its term or the quorum.
+    AnyFollowerConfirms = "any-follower-confirms";
+    /// A node that was added as a voter is ready while it is still a learner.
+    ReadyBeforeVoting = "ready-before-voting";
+    /// Log shipping advances its position past a segment that the store has refused.
+    ShippingIgnoresFailure = "shipping-ignores-failure";
+    /// A node serves although its backup store has a later history.
+    WitnessIgnored = "witness-ignored";
+    /// A followed source keeps the alerts that its owner has removed.
+    RemovalNotFollowed = "removal-not-followed";
+    /// A leader that commits nothing keeps sending heartbeats.
+    StalledLeaderStays = "stalled-leader-stays";
+    /// A leader that has stepped down takes part in the next election.
+    ResignedLeaderCampaigns = "resigned-leader-campaigns";
+    /// The ranking of leaders ignores broken links.
+    ReachIgnored = "reach-ignored";
+    /// A prepared command stores no time of expiry.
+    PreparedNeverExpires = "prepared-never-expires";
     /// Once found: what others have committed is applied before it is on this node's disk.
     AppliedBeforeSync = "applied-before-own-fsync";
     /// Once found: the name of a new log is not synced.
@@ -70,7 +92,6 @@ mutants! {
 
 thread_local! {
     static PLANTED: Cell<Option<Mutant>> = const { Cell::new(None) };
-    static PLANTED_NAMED: Cell<Option<NamedMutant>> = const { Cell::new(None) };
     static PLANTED_SIGHT: Cell<Option<SightMutant>> = const { Cell::new(None) };
 }
 
@@ -96,65 +117,11 @@ impl Mutant {
             "this program has no mutants: build it with debug assertions"
         );
         PLANTED.set(mutant);
-        PLANTED_NAMED.set(None);
-    }
-}
-
-/// A mutant that was added after release 0.2.0, whose [`Mutant`] cannot get new variants.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct NamedMutant(&'static str);
-
-impl NamedMutant {
-    /// A write's audit record goes only to the log of the node that took the call.
-    pub const AUDIT_NOT_REPLICATED: Self = Self("audit-not-replicated");
-    /// The audit outbox is trimmed without waiting for the copies.
-    pub const OUTBOX_TRIMMED_EARLY: Self = Self("outbox-trimmed-early");
-    /// A node that has set its data aside starts again with its old id and incarnation.
-    pub const REJOIN_KEEPS_IDENTITY: Self = Self("rejoin-keeps-identity");
-    /// The leader takes a follower's ReadIndex request as confirmation, without checking its term or the quorum.
-    pub const ANY_FOLLOWER_CONFIRMS: Self = Self("any-follower-confirms");
-    /// A node that was added as a voter is ready while it is still a learner.
-    pub const READY_BEFORE_VOTING: Self = Self("ready-before-voting");
-    /// Log shipping advances its position past a segment that the store has refused.
-    pub const SHIPPING_IGNORES_FAILURE: Self = Self("shipping-ignores-failure");
-    /// A node serves although its backup store has a later history.
-    pub const WITNESS_IGNORED: Self = Self("witness-ignored");
-    /// A followed source keeps the alerts that its owner has removed.
-    pub const REMOVAL_NOT_FOLLOWED: Self = Self("removal-not-followed");
-    /// A leader that commits nothing keeps sending heartbeats.
-    pub const STALLED_LEADER_STAYS: Self = Self("stalled-leader-stays");
-    /// A leader that has stepped down takes part in the next election.
-    pub const RESIGNED_LEADER_CAMPAIGNS: Self = Self("resigned-leader-campaigns");
-    /// The ranking of leaders ignores broken links.
-    pub const REACH_IGNORED: Self = Self("reach-ignored");
-    /// A prepared command stores no time of expiry.
-    pub const PREPARED_NEVER_EXPIRES: Self = Self("prepared-never-expires");
-
-    const ALL: &[Self] = &[
-        Self::AUDIT_NOT_REPLICATED,
-        Self::OUTBOX_TRIMMED_EARLY,
-        Self::REJOIN_KEEPS_IDENTITY,
-        Self::ANY_FOLLOWER_CONFIRMS,
-        Self::READY_BEFORE_VOTING,
-        Self::SHIPPING_IGNORES_FAILURE,
-        Self::WITNESS_IGNORED,
-        Self::REMOVAL_NOT_FOLLOWED,
-        Self::STALLED_LEADER_STAYS,
-        Self::RESIGNED_LEADER_CAMPAIGNS,
-        Self::REACH_IGNORED,
-        Self::PREPARED_NEVER_EXPIRES,
-    ];
-
-    /// True on a thread where it was planted.
-    #[inline]
-    pub fn is_planted(self) -> bool {
-        cfg!(debug_assertions) && PLANTED_NAMED.get() == Some(self)
     }
 }
 
 /// A bug in who finds an alert. Release 0.5.0 had each. The model test of `alertctl` must detect them, and the simulator
-/// need not, so they are not in [`names`].
-#[doc(hidden)]
+/// need not, so they are no [`Mutant`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SightMutant {
     /// A list's content replaces the limits that the bureau has set.
@@ -195,20 +162,4 @@ impl SightMutant {
     pub fn plant(mutant: Option<Self>) {
         PLANTED_SIGHT.set(mutant);
     }
-}
-
-/// The name of every mutant of the simulator, with its [`Mutant::was_real`].
-pub fn names() -> impl Iterator<Item = (&'static str, bool)> {
-    let effective = Mutant::ALL.iter().filter(|it| **it != Mutant::LeaderRestore);
-    effective.map(|it| (it.name(), it.was_real())).chain(NamedMutant::ALL.iter().map(|it| (it.0, false)))
-}
-
-/// [`Mutant::plant`] for one of [`names`].
-///
-/// # Panics
-/// If this program has no such mutant.
-pub fn plant(name: &str) {
-    assert!(cfg!(debug_assertions) && names().any(|(known, _)| known == name), "this program has no mutant '{name}'");
-    Mutant::plant(Mutant::ALL.iter().copied().find(|it| it.name() == name));
-    PLANTED_NAMED.set(NamedMutant::ALL.iter().copied().find(|it| it.0 == name));
 }

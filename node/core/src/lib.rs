@@ -15,8 +15,7 @@ pub mod codec;
 pub mod search;
 pub mod state;
 
-pub use alert_base::{audit, limits, mutants};
-
+pub use alert_base::{audit, limits, mutants, operations};
 /// The generated contract types. A record's content *is* these messages: a second, hand-written copy of sixty message
 /// types would be a conversion layer with no other purpose. Everything derived from them is a type of our own.
 pub use alert_proto::v1 as pb;

@@ -10,7 +10,7 @@ use std::{
     time::Duration,
 };
 
-use alert_core::{mutants::NamedMutant, pb::RaftFrame};
+use alert_core::{mutants::Mutant, pb::RaftFrame};
 use alert_runtime::health::{Duty, Round};
 use alert_storage::types::NodeId;
 use parking_lot::Mutex;
@@ -59,7 +59,7 @@ impl Delivery {
     /// True if this node should leave an election to the others.
     pub fn has_resigned(&self) -> bool {
         self.0.lock().resigned_at.is_some_and(|at| at.elapsed() < STAY_OUT_FOR)
-            && !NamedMutant::RESIGNED_LEADER_CAMPAIGNS.is_planted()
+            && !Mutant::ResignedLeaderCampaigns.is_planted()
     }
 
     pub fn blocked(&self) -> BTreeSet<NodeId> {
@@ -87,7 +87,6 @@ impl<F: FnMut()> Drop for Undo<F> {
     }
 }
 
-#[doc(hidden)]
 impl RaftNode {
     /// On the leader: for how long nothing has committed, if that is because no quorum receives entries.
     pub fn commits_stalled_for(&self) -> Option<Duration> {

@@ -109,7 +109,6 @@ impl ClusterView {
     }
 
     /// Fails with a hint to the leader, unless this node leads.
-    #[doc(hidden)]
     pub fn require_leader(&self) -> Result<(), AdminError> {
         if self.leads() { Ok(()) } else { Err(AdminError::NotLeader { hint: self.hint() }) }
     }
@@ -177,7 +176,6 @@ impl ClusterView {
     }
 
     /// Gives the cause of a change of leader that is about to happen.
-    #[doc(hidden)]
     pub fn explain_next_leader(&self, cause: impl Into<String>) {
         self.seen.explain_next_leader(cause.into());
     }

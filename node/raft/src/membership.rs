@@ -49,11 +49,9 @@ const FINISH_LOOK: Duration = Duration::from_secs(1);
 const FINISH_PATIENCE: Duration = Duration::from_secs(10);
 
 /// The cause of most changes, for their events.
-#[doc(hidden)]
 pub const BY_OPERATOR: &str = "an operator asked for it";
 
 /// The right to change the membership.
-#[doc(hidden)]
 pub type Turn = OwnedMutexGuard<()>;
 
 /// Changes the membership. Clones share the right to do so.
@@ -98,7 +96,6 @@ impl MembershipChanges {
     }
 
     /// The change that removes a member. Fails if the cluster cannot spare it.
-    #[doc(hidden)]
     pub async fn removal(&self, id: NodeId, deadline: Deadline) -> Result<ChangeMembers<NodeId, Node>, AdminError> {
         let membership = self.cluster.membership();
         if membership.get_node(&id).is_none() {
@@ -123,7 +120,6 @@ impl MembershipChanges {
     }
 
     /// Makes a change of the leader's own, if the membership is still the one at `seen` and no other change is running.
-    #[doc(hidden)]
     pub async fn change_if_idle(&self, seen: Option<LogId>, change: ChangeMembers<NodeId, Node>, cause: &'static str) {
         let _automatic = self.automatic.lock().await;
         if *self.cluster.membership().log_id() == seen
@@ -136,7 +132,6 @@ impl MembershipChanges {
     }
 
     /// True while no membership change is running.
-    #[doc(hidden)]
     pub fn is_idle(&self) -> bool {
         self.automatic.try_lock().is_ok_and(|_automatic| self.free_turn().is_some()) && !self.is_half_changed()
     }
@@ -156,7 +151,6 @@ impl MembershipChanges {
         })
     }
 
-    #[doc(hidden)]
     pub fn check_leads(&self) -> Result<(), AdminError> {
         if let Some(reason) = self.no_quorum() {
             return Err(AdminError::NotReady(reason));
@@ -165,7 +159,6 @@ impl MembershipChanges {
     }
 
     /// The right to change the membership: on the leader, while no other change is under way, nor half made.
-    #[doc(hidden)]
     pub async fn turn(&self) -> Result<Turn, AdminError> {
         // An operator cannot foresee an automatic change, so the command waits for it instead of failing.
         let _automatic = self.automatic.lock().await;
@@ -200,7 +193,6 @@ impl MembershipChanges {
     }
 
     /// True when another member can confirm a write at once: it is connected, and has nearly all of the log.
-    #[doc(hidden)]
     pub fn keeps_up(&self, id: NodeId) -> bool {
         self.peers.reachable(id) && self.lag(id).is_some_and(|lag| lag <= self.promotion.lag_entries_max)
     }
@@ -238,7 +230,6 @@ impl MembershipChanges {
     }
 
     /// Makes the change, also when the caller no longer waits for it: half of it must not be all that is made.
-    #[doc(hidden)]
     pub async fn change(
         &self,
         turn: Turn,

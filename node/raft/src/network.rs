@@ -90,7 +90,6 @@ impl RaftNetworkFactory<TypeConfig> for Network {
 }
 
 impl Network {
-    #[doc(hidden)]
     pub fn new(own_id: NodeId, peers: Peers, clocks: Arc<VoterClocks>, snapshots: SnapshotSender) -> Self {
         Self { own_id, peers, clocks, snapshots, delivery: Delivery::default() }
     }

@@ -89,7 +89,6 @@ pub struct Proposer {
 }
 
 /// A command that no caller asked for.
-#[doc(hidden)]
 pub fn store_proposal(command: Command) -> Proposal {
     Proposal { caller: None, request: None, rules_revision: 0, command }
 }
@@ -159,13 +158,11 @@ impl Proposer {
     }
 
     /// The recent time from a proposal to its answer.
-    #[doc(hidden)]
     pub fn latency(&self) -> Duration {
         self.latency.lock().current()
     }
 
     /// For how long the oldest write that is queued or in flight has waited, even if its caller has given up.
-    #[doc(hidden)]
     pub fn longest_wait(&self) -> Duration {
         let queued = self.queue.lock().expect("held for this line only").waiting.front().map(|it| it.since);
         let proposed = self.latency.lock().oldest_start();
@@ -173,7 +170,6 @@ impl Proposer {
     }
 
     /// A backlog of expiries would slow any leader, so it counts less towards [`Self::latency`].
-    #[doc(hidden)]
     pub fn note_backlog(&self) {
         self.latency.lock().note_backlog();
     }

@@ -44,7 +44,6 @@ const DISK_LOOKS: u32 = 32;
 
 /// Answers the calls on the Raft port that are not consensus. The caller has been checked.
 #[tonic::async_trait]
-#[doc(hidden)]
 pub trait PeerHandler: Send + Sync + 'static {
     /// A caller's request that another node forwards to the leader.
     async fn forwarded(&self, request: ForwardRequest) -> ForwardResponse;

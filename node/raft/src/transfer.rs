@@ -67,7 +67,6 @@ impl Transfers {
     }
 
     /// True if a member has answered lately.
-    #[doc(hidden)]
     pub fn alive(&self, id: NodeId) -> bool {
         self.peers.reachable(id) && self.peers.last_contact(id).is_some_and(|last| last.elapsed() <= ALIVE_WITHIN)
     }

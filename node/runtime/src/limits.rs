@@ -62,7 +62,6 @@ pub const BOUND_MAX: Duration = Duration::from_secs(3600);
 pub const SERVED_STALENESS_MAX: Duration = Duration::from_secs(1);
 
 /// A node whose state is this stale has served no search for a second. An election takes less.
-#[doc(hidden)]
 pub const CUT_OFF_AFTER: Duration = Duration::from_secs(2);
 
 /// Largest frame that a client may send on a multiplexed stream, in bytes.
@@ -83,13 +82,10 @@ pub const FRAMES_MERGED_MAX: usize = 64;
 pub const VIEWERS_CACHED_MAX: usize = 1024;
 
 /// The writes that one agreement may have in flight. All partners together get twice as many.
-#[doc(hidden)]
 pub const PARTNER_WRITES_MAX: usize = 256;
 /// A partner's write counts once more for each so many bytes.
-#[doc(hidden)]
 pub const PARTNER_WRITE_BYTES: usize = 32 * 1024;
 /// A batch search without a query for this long is idle.
-#[doc(hidden)]
 pub const BATCH_IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 /// Callers and agreements whose calls are counted.
 pub const QUOTAS_KEPT_MAX: usize = 65_536;
@@ -161,7 +157,6 @@ pub const AUDIT_ATTEMPTS_WITHIN: Duration = Duration::from_secs(600);
 pub const RECORD_BYTES_COPIED_UNCHECKED_MAX: usize = 16 * 1024;
 
 /// The free space below which a disk is nearly full. The default is a tenth of the file system, and at most 2 GiB.
-#[doc(hidden)]
 pub fn reserve_bytes(configured_mib: Option<u64>, size_bytes: u64) -> u64 {
     configured_mib.map_or((size_bytes / 10).min(2048 << 20), |mib| mib << 20)
 }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use alert_api::Circumstances;
 use alert_cluster_config::{
     identity::{AddedCaller, Anchors, Example, IdentityError, IdentityRule, roles},
     signing_request::{COMMON_NAME_BYTES_MAX, common_name},
@@ -13,8 +14,6 @@ use alert_core::{
     },
     pb,
 };
-
-use crate::api::internal::Circumstances;
 
 /// A handshake of a certificate that the files do not admit tries them all.
 const CALLERS_MAX: usize = 2000;

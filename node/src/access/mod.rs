@@ -13,6 +13,7 @@ use std::{
     time::Duration,
 };
 
+use alert_api::{AccessBackend, Api, Circumstances};
 use alert_cluster_config::{expiry::Expiry, identity::Identity};
 use alert_core::{
     alert::{Caller, time::from_ms},
@@ -22,22 +23,20 @@ use alert_core::{
         callers::{read_callers, read_officer_policy, read_removed_callers, read_version},
     },
 };
+use alert_raft::RaftNode;
+use alert_runtime::{
+    backend::AdminError,
+    health::{Condition, Phase, Round},
+    net::Transport,
+    seam::Lane,
+};
 use arc_swap::ArcSwap;
 use tokio::{sync::Notify, time::timeout};
 
 use self::callers::Bounds;
 use crate::{
-    api::{
-        Api,
-        internal::{AccessBackend, Circumstances},
-    },
-    backend::AdminError,
-    health::{Condition, Phase, Round},
     monitor::expiries,
-    net::Transport,
     officers::{Officers, Policy},
-    raft::RaftNode,
-    seam::Lane,
 };
 
 const POLL: Duration = Duration::from_millis(100);

@@ -1,21 +1,18 @@
 //! Tells a start that failed on damaged data, which a rejoin can mend, from any other failed start.
 
 use alert_core::pb;
+use alert_storage::{
+    OpenError,
+    checkpoint::CheckpointError,
+    data_directory::DirectoryError,
+    engine::{CORRUPT_DATA, EngineError},
+    log::LogError,
+    set_aside::{Disks, NO_DATA},
+    state::StateError,
+};
 
 use super::{AssemblyError, Blueprint};
-use crate::{
-    audit,
-    recovery::rejoin::Rejoin,
-    storage::{
-        OpenError,
-        checkpoint::CheckpointError,
-        data_directory::DirectoryError,
-        engine::{CORRUPT_DATA, EngineError},
-        log::LogError,
-        set_aside::{Disks, NO_DATA},
-        state::StateError,
-    },
-};
+use crate::{audit, recovery::rejoin::Rejoin};
 
 impl Rejoin {
     /// `seeds` are Raft addresses of members. Call it before the directories are opened.

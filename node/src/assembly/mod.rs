@@ -6,24 +6,28 @@ mod peer_calls;
 
 use std::{future::pending, io, sync::Arc, time::Duration};
 
+use alert_api::{Api, ApiOptions, ApiParts, TokenSealer};
 use alert_core::search::normalise::{scripts::wade_giles, variants};
+use alert_raft::{RaftNode, RaftOptions, StartError};
+use alert_runtime::{
+    backend::{AuditBackend, BoxFuture, Store},
+    health::{Condition, Effect, Phase},
+    seam::{Blocking, Connector, Host, Lane, Listener, run},
+};
+use alert_storage::{
+    OpenError, Storage, data_directory::DirectoryOptions, drill::Gate, engine::Engines, set_aside::Disks,
+    state::Release,
+};
 use thiserror::Error;
 use tokio::time::timeout;
 
 use crate::{
-    api::{self, Api, ApiOptions, ApiParts, Callers, TokenSealer},
-    audit::{self, AuditLog, AuditOptions},
-    backend::{AuditBackend, BoxFuture, Store},
-    cluster::{self, Admin},
-    health::{Condition, Effect, Phase},
+    audit,
+    audit::{AuditLog, AuditOptions},
+    cluster,
+    cluster::Admin,
     jobs, monitor, older,
-    raft::{RaftNode, RaftOptions, StartError},
     recovery::{fork_guard::ForkWatch, loss, outages::Outages, readmit::Readmission, rejoin::Rejoin},
-    seam::{Blocking, Connector, Host, Lane, Listener, run},
-    storage::{
-        OpenError, Storage, data_directory::DirectoryOptions, drill::Gate, engine::Engines, set_aside::Disks,
-        state::Release,
-    },
 };
 
 /// The longest wait of one step of a shutdown.
@@ -54,7 +58,6 @@ pub struct Extras {
     /// Wraps the store that the services use. The test kit injects faults there.
     pub wrap_store: Option<WrapStore>,
     /// Tests play other releases.
-    #[doc(hidden)]
     pub release: Release,
 }
 
@@ -85,13 +88,7 @@ impl Assembly {
     ///
     /// # Errors
     /// [`AssemblyError`]: directories that are refused, storage that cannot be read, options that contradict each other.
-    pub async fn open(blueprint: Blueprint) -> Result<Self, AssemblyError> {
-        let monitor = monitor::Settings { disk_reserve_mib: Some(0), ..Default::default() };
-        Self::open_with(blueprint, Extras { monitor, ..Default::default() }).await
-    }
-
-    /// [`Self::open`] with a disk reserve, and with the optional parts.
-    pub fn open_with(blueprint: Blueprint, extras: Extras) -> BoxFuture<'static, Result<Self, AssemblyError>> {
+    pub fn open(blueprint: Blueprint, extras: Extras) -> BoxFuture<'static, Result<Self, AssemblyError>> {
         // Boxed, or the simulator, the test kit and the tests would each compile the node's tasks again.
         Box::pin(Self::assemble(blueprint, extras))
     }
@@ -113,7 +110,7 @@ impl Assembly {
             })
             .await?
         };
-        let audit = Arc::new(AuditLog::open_with(host.clone(), audit, &health).await?);
+        let audit = Arc::new(AuditLog::open(host.clone(), audit, &health).await?);
         let writes_waiting_max = raft.proposals.queue_commands;
         let gate = Gate::start(&storage.state, &health);
         let connector = gate.peers(connector, raft.cluster.initial_members.clone());
@@ -174,15 +171,19 @@ impl Assembly {
         );
     }
 
-    /// Serves the HTTP port. See [`api::serve_http_with`].
-    pub fn serve_http(&self, port: Box<dyn Listener>, omit_verdict: Callers) {
-        self.serve("HTTP port", Phase::Calls, api::serve_http_with(self.api.clone(), port, omit_verdict));
+    /// Serves the HTTP port.
+    pub fn serve_http(&self, port: Box<dyn Listener>) {
+        self.serve("HTTP port", Phase::Calls, alert_api::http::serve(self.api.clone(), port));
     }
 
     /// Serves the client port, and begins the exchange with partners. This completes the start.
     pub fn serve_callers(&self, port: Box<dyn Listener>) {
         let health = self.node.health();
-        self.serve("client port", Phase::Calls, api::serve(self.api.clone(), port, health.watch_ready(), pending()));
+        self.serve(
+            "client port",
+            Phase::Calls,
+            alert_api::serve(self.api.clone(), port, health.watch_ready(), pending()),
+        );
         self.api.start_exchange();
         self.admin.checks.detect();
         health.report(Condition::Starting, false, "data directories are open and ports are bound");

@@ -2,28 +2,30 @@
 
 use std::sync::Arc;
 
+use alert_api::Api;
 use alert_core::pb;
+use alert_raft::{
+    service::PeerHandler,
+    transport::{
+        link::{Fitness, Offer},
+        visit::{FORK_HEADER, SERVED_HEADER, STRAYS_HEADER},
+        wire,
+    },
+};
+use alert_runtime::{
+    backend::{AdminBackend, AdminError},
+    seam::PeerIdentity,
+};
+use alert_storage::state::StateError;
 use tokio::time::Instant;
 use tonic::{Request, Response};
 
 use crate::{
-    api::Api,
     audit::AuditLog,
-    backend::{AdminBackend, AdminError},
     cluster::{Admin, store_id},
     jobs::{audit_anchor, reindex},
     older,
-    raft::{
-        service::PeerHandler,
-        transport::{
-            link::{Fitness, Offer},
-            visit::{FORK_HEADER, SERVED_HEADER, STRAYS_HEADER},
-            wire,
-        },
-    },
     recovery::{fork_guard::ForkWatch, loss, readmit::Readmission},
-    seam::PeerIdentity,
-    storage::state::StateError,
 };
 
 pub struct PeerCalls {

@@ -13,11 +13,11 @@ use alert_core::{
         outbox::{Committed, Positions, read_item, read_queues},
     },
 };
+use alert_runtime::{backend::AuditError, limits::AUDIT_GROUP_RECORDS_MAX, seam::Lane};
 use prost::Message;
 use tokio::sync::{Mutex, watch};
 
 use super::{AuditLog, log::Content};
-use crate::{backend::AuditError, limits::AUDIT_GROUP_RECORDS_MAX, seam::Lane};
 
 /// Keeps a record far below the size limit of the log.
 const CHANGES_PER_RECORD_MAX: usize = 4096;

@@ -4,9 +4,9 @@ use std::io;
 
 use alert_audit::{Filter, LogFile, completeness::Gap};
 use alert_core::alert::time::field_ms;
+use alert_runtime::seam::FileSystem;
 
 use super::{SeamDisk, files::Beginnings, sealing::Sealing};
-use crate::seam::FileSystem;
 
 /// The first sequence and time of each file of a log, oldest first.
 pub(super) struct Starts(Vec<(u64, Option<u64>)>);

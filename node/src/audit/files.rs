@@ -13,11 +13,11 @@ use alert_core::{
         Chain, End, FrameError, Verifier, read_frame, {self},
     },
 };
+use alert_runtime::seam::FileSystem;
 use parking_lot::Mutex;
 use thiserror::Error;
 
 use super::{AuditOptions, SeamDisk};
-use crate::seam::FileSystem;
 
 /// Why the log cannot be opened.
 #[derive(Debug, Error)]

@@ -12,14 +12,14 @@ use alert_core::{
     audit::{PROPOSED, Question, merge_attempts},
     pb,
 };
-use prost::Message;
-
-use super::{SeamDisk, files, sealing::Sealing};
-use crate::{
+use alert_runtime::{
     backend::{AuditPage, AuditQuestion},
     limits::{ANSWER_BYTES_MAX, AUDIT_ATTEMPTS_WITHIN, AUDIT_RECENT_QUESTIONS, AUDIT_USAGE_BYTES_MAX},
     seam::FileSystem,
 };
+use prost::Message;
+
+use super::{SeamDisk, files, sealing::Sealing};
 
 /// Times `[from_ms, until_ms)`, and at most `limit` records whose first attempt has a sequence above `after`.
 #[derive(Debug, Clone, Copy)]

@@ -4,15 +4,13 @@ use std::{io, path::Path, sync::Arc, time::Duration};
 
 use alert_audit::{LogFile, Members, NOT_COMPARED, OPEN_ENDED, ROLLED_BACK, completeness::Gap};
 use alert_core::audit::LOG_ID_FILE;
+use alert_runtime::seam::{FileSystem, Host};
+use alert_storage::{
+    data_directory::{IDENTITY, Identity, replace_file},
+    set_aside::FOLDER,
+};
 
 use super::{AuditOptions, SeamDisk, files, sealing::Sealing};
-use crate::{
-    seam::{FileSystem, Host},
-    storage::{
-        data_directory::{IDENTITY, Identity, replace_file},
-        set_aside::FOLDER,
-    },
-};
 
 /// How long a query waits for the first comparison with the archive.
 const COMPARISON_TIMEOUT: Duration = Duration::from_secs(3);

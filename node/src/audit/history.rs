@@ -11,16 +11,13 @@ use std::{
 
 use alert_audit::completeness::Gap;
 use alert_core::audit::LOG_ID_FILE;
+use alert_runtime::seam::Host;
+use alert_storage::{
+    data_directory::{mark_suspect, replace_file},
+    engine::CORRUPT_DATA,
+};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
-
-use crate::{
-    seam::Host,
-    storage::{
-        data_directory::{mark_suspect, replace_file},
-        engine::CORRUPT_DATA,
-    },
-};
 
 /// The node wrote to this log from this time until the next period began.
 #[derive(Debug, Clone, Serialize, Deserialize)]

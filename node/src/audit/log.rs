@@ -11,6 +11,17 @@ use alert_core::{
     pb,
     state::View,
 };
+use alert_runtime::{
+    backend::{
+        AuditBackend, AuditEntry, AuditError, AuditPage, AuditQuestion, AuditSink, AuditVerdict, BoxFuture, ClosedLog,
+        Receipt, record_of,
+    },
+    health::{Condition, Duty, Health, Phase},
+    limits,
+    ops::metric::AUDIT_SEQUENCE,
+    seam::{Host, Lane},
+};
+use alert_storage::DiskWork;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot, watch};
 
 use super::{
@@ -23,17 +34,6 @@ use super::{
     history::History,
     sealing::{Sealer, Sealing},
     writer::{Attempts, Open, Writer},
-};
-use crate::{
-    backend::{
-        AuditBackend, AuditEntry, AuditError, AuditPage, AuditQuestion, AuditSink, AuditVerdict, BoxFuture, ClosedLog,
-        Receipt, record_of,
-    },
-    health::{Condition, Duty, Health, Phase},
-    limits,
-    ops::metric::AUDIT_SEQUENCE,
-    seam::{Host, Lane},
-    storage::DiskWork,
 };
 
 /// A query's cursor has the position of a log above these bits, and a sequence in them.
@@ -80,13 +80,8 @@ pub struct AuditLog {
 }
 
 impl AuditLog {
-    /// Opens the log, cutting a torn end, and starts its writer.
-    pub async fn open(host: Host, options: AuditOptions) -> Result<Self, OpenError> {
-        Self::open_with(host, options, &Health::default()).await
-    }
-
-    /// [`Self::open`] for a node, which exits if the log cannot be written.
-    pub(crate) async fn open_with(host: Host, options: AuditOptions, health: &Health) -> Result<Self, OpenError> {
+    /// Opens the log, cutting a torn end, and starts its writer. `health` learns if it cannot be written.
+    pub async fn open(host: Host, options: AuditOptions, health: &Health) -> Result<Self, OpenError> {
         let (own, given) = (host.clone(), options.clone());
         let open =
             move || files::open(&*own.files, &given.directory, &given).map(|it| (it, held::former(&own, &given)));

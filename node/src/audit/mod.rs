@@ -18,9 +18,8 @@ pub(crate) mod space;
 mod tests;
 mod writer;
 
+pub use alert_storage::audit_disk::SeamDisk;
 pub use files::OpenError;
 #[cfg(feature = "backup")]
 pub(crate) use held::Held;
 pub use log::{AuditLog, AuditOptions};
-
-pub use crate::storage::audit_disk::SeamDisk;

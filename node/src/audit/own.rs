@@ -11,17 +11,17 @@ use alert_core::{
     alert::{Caller, Role, UNITED_KINGDOM},
     pb,
 };
+use alert_runtime::{
+    backend::{AuditEntry, AuditSink, record_of},
+    seam::{FileSystem, Host, Lane},
+};
+use alert_storage::{
+    data_directory::{make_directory, replace_file},
+    set_aside::PENDING,
+};
 use prost::Message;
 
 use super::{AuditLog, SeamDisk, log::Content};
-use crate::{
-    backend::{AuditEntry, AuditSink, record_of},
-    seam::{FileSystem, Host, Lane},
-    storage::{
-        data_directory::{make_directory, replace_file},
-        set_aside::PENDING,
-    },
-};
 
 /// In place of an officer.
 pub const OFFICER: &str = "alertd";

@@ -10,6 +10,10 @@ use std::{
 
 use alert_audit::{Directory, Disk, FileReader, Filter, Indexes, LogFile};
 use alert_core::audit::End;
+use alert_runtime::{
+    health::{Duty, Round},
+    seam::{FileSystem, Host, Lane},
+};
 use parking_lot::Mutex;
 use tokio::{
     sync::{Notify, watch},
@@ -17,10 +21,6 @@ use tokio::{
 };
 
 use super::{SeamDisk, files::Beginnings, held::Comparison};
-use crate::{
-    health::{Duty, Round},
-    seam::{FileSystem, Host, Lane},
-};
 
 /// A file that could not be sealed is tried again this often.
 const RETRY_INTERVAL: Duration = Duration::from_secs(3600);

@@ -2,11 +2,12 @@
 
 use std::io;
 
-use super::AuditLog;
-use crate::{
+use alert_runtime::{
     limits::AUDIT_FILE_BYTES,
     seam::{DiskUsage, Lane},
 };
+
+use super::AuditLog;
 
 pub const FULL: &str = "the audit disk is full; enlarge it, retire records, or provide a working backup.audit_store";
 const DAY_MS: u64 = 24 * 3600 * 1000;

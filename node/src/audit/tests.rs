@@ -16,17 +16,17 @@ use alert_core::{
     audit::{ASKED_BYTES_MAX, ASKED_IN_VAIN_BYTES_MAX, Anchor, Chain},
     pb,
 };
+use alert_runtime::{
+    backend::{AuditBackend, AuditEntry, AuditPage, AuditQuestion, AuditSink, Receipt},
+    limits,
+    seam::{Blocking, Clock, Host, Lane, SystemClock, Threads},
+};
 use alert_test_support::filler::{Filler, fields_of, fields_set};
 use prost::Message;
 use prost_reflect::DynamicMessage;
 use tokio::{sync::mpsc, time::timeout};
 
 use super::{AuditLog, AuditOptions, OpenError};
-use crate::{
-    backend::{AuditBackend, AuditEntry, AuditPage, AuditQuestion, AuditSink, Receipt},
-    limits,
-    seam::{Blocking, Clock, Host, Lane, SystemClock, Threads},
-};
 
 fn options(directory: &Path) -> AuditOptions {
     AuditOptions {
@@ -38,7 +38,7 @@ fn options(directory: &Path) -> AuditOptions {
 }
 
 async fn open(directory: &Path) -> Result<AuditLog, OpenError> {
-    AuditLog::open(Host::real(), options(directory)).await
+    AuditLog::open(Host::real(), options(directory), &Default::default()).await
 }
 
 fn entry(number: u8) -> AuditEntry {
@@ -100,7 +100,7 @@ async fn records_handed_over_together_get_their_own_receipts_and_count_against_t
     assert_eq!(sequences, [vec![1, 2, 3], vec![], vec![4, 5]]);
     assert_eq!(log.head().borrow().0, 5);
     let too_many = vec![entry(6); limits::AUDIT_QUEUE_RECORDS_MAX + 1];
-    assert_eq!(log.record_all(too_many).await, Err(crate::backend::AuditError::Overloaded));
+    assert_eq!(log.record_all(too_many).await, Err(alert_runtime::backend::AuditError::Overloaded));
     assert_eq!(log.record(entry(6)).await.unwrap().sequence(), Some(6));
 }
 
@@ -132,7 +132,7 @@ async fn a_node_keeps_the_name_that_its_log_was_begun_with() {
     let directory = tempfile::tempdir().unwrap();
     open(directory.path()).await.unwrap().record(entry(1)).await.unwrap();
     let renamed = AuditOptions { node_name: "lon-9".into(), ..options(directory.path()) };
-    let refused = AuditLog::open(Host::real(), renamed).await.err().unwrap().to_string();
+    let refused = AuditLog::open(Host::real(), renamed, &Default::default()).await.err().unwrap().to_string();
     assert!(refused.contains("as 'lon-1', but node.name is 'lon-9': restore the old name"), "{refused}");
     assert!(open(directory.path()).await.unwrap().verify(None, Vec::new()).await.unwrap().intact);
 }
@@ -502,7 +502,7 @@ async fn a_log_that_takes_longer_than_a_call_is_checked_in_several() {
     make_two_files(directory.path());
 
     let host = Host { clock: Arc::new(SlowClock::default()), ..Host::real() };
-    let log = AuditLog::open(host, options(directory.path())).await.unwrap();
+    let log = AuditLog::open(host, options(directory.path()), &Default::default()).await.unwrap();
     let begin = log.verify(None, anchors.clone()).await.unwrap();
     assert_eq!((begin.intact, begin.records, begin.anchors_met, begin.next), (true, 1, 0, Some(1)), "{begin:?}");
     let after = |head| Some(Chain { next_sequence: 2, head });
@@ -540,7 +540,9 @@ async fn answers_are_logged_while_the_log_is_verified_and_who_has_gone_ends_that
 
     let (reads, mut waiting) = mpsc::unbounded_channel();
     let blocking = Arc::new(SlowReads { threads: Threads::new(), reads });
-    let log = AuditLog::open(Host { blocking, ..Host::real() }, options(directory.path())).await.unwrap();
+    let log = AuditLog::open(Host { blocking, ..Host::real() }, options(directory.path()), &Default::default())
+        .await
+        .unwrap();
     let mut next_read = async || timeout(Duration::from_secs(20), waiting.recv()).await.expect("a read").unwrap();
     let (verdict, ()) = tokio::join!(log.verify(None, Vec::new()), async {
         // The listing, and then two files.
@@ -568,7 +570,9 @@ async fn a_listing_includes_the_files_and_records_that_were_written_during_it() 
     let directory = tempfile::tempdir().unwrap();
     let (reads, mut waiting) = mpsc::unbounded_channel();
     let blocking = Arc::new(SlowReads { threads: Threads::new(), reads });
-    let log = AuditLog::open(Host { blocking, ..Host::real() }, options(directory.path())).await.unwrap();
+    let log = AuditLog::open(Host { blocking, ..Host::real() }, options(directory.path()), &Default::default())
+        .await
+        .unwrap();
     let mut written = std::pin::pin!(log.written());
     // The first record starts a file, and the second extends it.
     for number in 1..=2 {

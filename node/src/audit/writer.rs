@@ -13,6 +13,14 @@ use alert_core::{
     mutants::Mutant,
     pb,
 };
+use alert_runtime::{
+    backend::{AuditError, Receipt, record_of},
+    health::{Condition, Health},
+    limits,
+    ops::metric::{AUDIT_SEQUENCE, AUDIT_SYNC_DURATION, AUDIT_SYNC_SECONDS, AUDIT_SYNCS},
+    seam::{AppendFile, Host, Lane},
+};
+use alert_storage::DiskWork;
 use tokio::sync::{mpsc, watch};
 
 use super::{
@@ -21,14 +29,6 @@ use super::{
     log::{Content, Waiting},
     sealing::Sealing,
     space::{FULL, file_bytes},
-};
-use crate::{
-    backend::{AuditError, Receipt, record_of},
-    health::{Condition, Health},
-    limits,
-    ops::metric::{AUDIT_SEQUENCE, AUDIT_SYNC_DURATION, AUDIT_SYNC_SECONDS, AUDIT_SYNCS},
-    seam::{AppendFile, Host, Lane},
-    storage::DiskWork,
 };
 
 /// Enough for the frame of most searches.
@@ -99,7 +99,7 @@ impl Writer {
         while let Some(first) = waiting.recv().await {
             if matches!(&first.content, Content::Attempts(entries) if entries.len() == 1) {
                 // Unary calls that are runnable now can share this fsync.
-                crate::seam::requeue().await;
+                alert_runtime::seam::requeue().await;
             }
             let (mut records, mut callers, mut next) = (Vec::new(), Vec::new(), Some(first));
             while let Some(Waiting { content, reply, .. }) = next {

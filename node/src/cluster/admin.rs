@@ -10,16 +10,16 @@ use alert_core::{
         is_founded, read_loss,
     },
 };
+use alert_raft::{RaftNode, membership::BY_OPERATOR, propose::store_proposal};
+use alert_runtime::{
+    backend::{AdminBackend, AdminError, BoxFuture, Deadline},
+    health::{Condition, Effect},
+};
+use alert_storage::types::{LogId, NodeId};
 use openraft::ServerState;
 use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 
 use super::{cluster_checks::ClusterChecks, join, placement::Placement, report::Reporter, upgrade};
-use crate::{
-    backend::{AdminBackend, AdminError, BoxFuture, Deadline},
-    health::{Condition, Effect},
-    raft::{RaftNode, membership::BY_OPERATOR, propose::store_proposal},
-    storage::types::{LogId, NodeId},
-};
 
 /// Between two looks at whether an action has come to its end.
 const LOOK: Duration = Duration::from_millis(5);
@@ -41,7 +41,6 @@ pub struct Admin {
 
 /// For scenario tests.
 #[cfg(debug_assertions)]
-#[doc(hidden)]
 impl Admin {
     pub fn node(&self) -> &RaftNode {
         &self.node

@@ -10,14 +10,14 @@ use alert_core::{
     pb::PeerCondition,
     state::{Revoked, warnings::read_acknowledgements},
 };
+use alert_raft::RaftNode;
+use alert_runtime::{
+    backend::AdminError,
+    health::{Condition, Effect},
+};
 use parking_lot::Mutex;
 
 use super::may_stop::may_stop;
-use crate::{
-    backend::AdminError,
-    health::{Condition, Effect},
-    raft::RaftNode,
-};
 
 fn fingerprint(bytes: &[u8]) -> u64 {
     u64::from_le_bytes(

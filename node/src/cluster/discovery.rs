@@ -14,23 +14,20 @@ use std::{
 };
 
 use alert_core::pb::NodeReport;
+use alert_raft::{
+    RaftNode,
+    limits::DIAL_PAUSE,
+    transport::{
+        advertisements::moved,
+        visit::{VisitError, announce, describe},
+    },
+};
+use alert_runtime::{health::Condition, seam::PeerTarget};
+use alert_storage::types::{Node, NodeId};
 use futures::future::join_all;
 use tokio::time::{sleep, timeout};
 
 use super::report::Reporter;
-use crate::{
-    health::Condition,
-    raft::{
-        RaftNode,
-        limits::DIAL_PAUSE,
-        transport::{
-            advertisements::moved,
-            visit::{VisitError, announce, describe},
-        },
-    },
-    seam::PeerTarget,
-    storage::types::{Node, NodeId},
-};
 
 /// Between two attempts to form the cluster.
 const FORM_INTERVAL: Duration = Duration::from_millis(500);

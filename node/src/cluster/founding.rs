@@ -1,11 +1,13 @@
-//! Gives a new cluster its feature version and its first leader's built-in rules.
+//! Gives a new cluster its feature version and its first leader's built-in rules, and raises the feature
+//! version of older data to the floor.
 
 use std::time::Duration;
 
-use alert_core::state::{command::Command, founding_for, is_founded};
+use alert_core::state::{FLOOR_LEVEL, command::Command, founding_for, is_founded, read_command_level};
+use alert_raft::RaftNode;
+use alert_runtime::health::Round;
 
 use super::upgrade::supported_by_others;
-use crate::{health::Round, raft::RaftNode};
 
 const INTERVAL: Duration = Duration::from_secs(1);
 
@@ -13,6 +15,11 @@ const INTERVAL: Duration = Duration::from_secs(1);
 /// answered without them, and a new leader repeats the rest.
 pub async fn found(node: RaftNode) -> Round {
     if node.inspect("the rules", is_founded).await? {
+        // No member can be older than the floor, so none is asked.
+        if node.inspect("the feature version", read_command_level).await? < FLOOR_LEVEL {
+            node.commit("the lowest feature version", Command::Enable { level: FLOOR_LEVEL }).await?;
+            tracing::info!(feature_version = FLOOR_LEVEL, "enabled the lowest supported feature version");
+        }
         return Some(INTERVAL);
     }
     // A new leader may not have applied its whole log yet.

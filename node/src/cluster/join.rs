@@ -9,22 +9,21 @@ use alert_core::{
         sites::{SiteCommand, Unchecked, read_sites},
     },
 };
-use openraft::ChangeMembers;
-
-use crate::{
-    backend::{AdminError, Deadline, Level, Store},
-    raft::{
-        RaftNode,
-        membership::{BY_OPERATOR, Turn},
-        propose::store_proposal,
-        transport::visit::{describe, enrol},
-    },
-    seam::PeerTarget,
-    storage::{
-        node_ids::read_used_node_ids,
-        types::{Node, NodeId},
-    },
+use alert_raft::{
+    RaftNode,
+    membership::{BY_OPERATOR, Turn},
+    propose::store_proposal,
+    transport::visit::{describe, enrol},
 };
+use alert_runtime::{
+    backend::{AdminError, Deadline, Level, Store},
+    seam::PeerTarget,
+};
+use alert_storage::{
+    node_ids::read_used_node_ids,
+    types::{Node, NodeId},
+};
+use openraft::ChangeMembers;
 
 fn refused(error: impl std::fmt::Display) -> AdminError {
     AdminError::Refused(error.to_string())
@@ -91,11 +90,7 @@ pub async fn remove(
     let removal = node.changes().removal(node_id, deadline).await?;
     // The bar goes first, because it has no effect on a member.
     let command = Command::BarRejoin { node_id };
-    if bars && !node.proposer().takes(&command) {
-        if node.options().admits_rejoins {
-            return Err(refused("with --rejoin, a removal needs feature version 4; finish the upgrade first"));
-        }
-    } else if bars {
+    if bars {
         let answer = node.proposer().propose(store_proposal(command), deadline).await;
         answer.map(drop).map_err(|error| AdminError::Failed(format!("failed to bar node {node_id}: {error}")))?;
     }
@@ -108,9 +103,6 @@ pub async fn demote(node: &RaftNode, node_id: NodeId, deadline: Deadline) -> Res
     let turn = node.changes().turn().await?;
     let change = node.changes().removal(node_id, deadline).await?;
     let command = Command::Site(SiteCommand::Demote { node_id }.into());
-    if !node.proposer().takes(&command) {
-        return Err(refused("a demotion needs feature version 5; finish the upgrade first"));
-    }
     // This goes first, or the leader would promote the member again. It has no effect on a voter.
     propose(node, command, deadline).await?;
     match change {

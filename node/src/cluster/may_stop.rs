@@ -4,14 +4,14 @@ use std::{collections::BTreeSet, sync::atomic::Ordering::SeqCst, time::Duration}
 
 use alert_cluster_config::identity::certifies;
 use alert_core::pb;
+use alert_runtime::{
+    backend::{AdminError, Level, Store},
+    health::{Condition, Effect},
+};
+use alert_storage::types::NodeId;
 use tokio::time::{Instant, sleep};
 
 use super::{Admin, admin::QUORUM_PATIENCE};
-use crate::{
-    backend::{AdminError, Level, Store},
-    health::{Condition, Effect},
-    storage::types::NodeId,
-};
 
 const POLL: Duration = Duration::from_millis(500);
 /// A wait ends when it has been pointless for this long. An election takes less.

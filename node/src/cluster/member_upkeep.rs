@@ -7,15 +7,14 @@ use std::{
 };
 
 use alert_core::state::sites::read_sites;
-use openraft::ChangeMembers;
-use tokio::time::Instant;
-
-use crate::{
+use alert_raft::{RaftNode, transport::advertisements::moved};
+use alert_runtime::{
     backend::{Level, ReadHandle, Store},
     health::{Duty, Round},
-    raft::{RaftNode, transport::advertisements::moved},
-    storage::types::{Node, NodeId},
 };
+use alert_storage::types::{Node, NodeId};
+use openraft::ChangeMembers;
+use tokio::time::Instant;
 
 const INTERVAL: Duration = Duration::from_millis(250);
 /// Pause after an advertised address did not work.

@@ -22,8 +22,10 @@ pub(crate) mod upgrade;
 
 use std::{sync::Arc, time::Duration};
 
+use alert_raft::RaftNode;
+use alert_runtime::health::Phase;
+
 pub use self::admin::Admin;
-use crate::{health::Phase, raft::RaftNode};
 
 /// `serves_without_quorum`: the policy lets a cut-off node answer some callers.
 pub(crate) fn start(node: &RaftNode, serves_without_quorum: bool) -> Admin {

@@ -2,25 +2,25 @@
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
-use alert_core::{mutants::NamedMutant, pb::DescribeRequest};
+use alert_core::{mutants::Mutant, pb::DescribeRequest};
+use alert_raft::{
+    RaftNode,
+    leadership::Hold,
+    transport::{
+        link::{Fitness, Measured, Offer},
+        peers::ConnectionKind,
+    },
+};
+use alert_runtime::{
+    backend::{AdminError, Deadline},
+    health::{Condition, Duty, Effect, Round},
+    limits::SERVED_STALENESS_MAX,
+};
+use alert_storage::types::NodeId;
 use parking_lot::Mutex;
 use tokio::time::{Instant, timeout};
 
 use super::ranking::{Reason, Voter, successors};
-use crate::{
-    backend::{AdminError, Deadline},
-    health::{Condition, Duty, Effect, Round},
-    limits::SERVED_STALENESS_MAX,
-    raft::{
-        RaftNode,
-        leadership::Hold,
-        transport::{
-            link::{Fitness, Measured, Offer},
-            peers::ConnectionKind,
-        },
-    },
-    storage::types::NodeId,
-};
 
 const INTERVAL: Duration = Duration::from_millis(200);
 /// Over a thin link, a port connects to one voter after another.
@@ -271,7 +271,7 @@ impl Duty<Arc<Placement>> for Mover {
         let (true, Ok(_moving)) = (node.view().leads(), placement.moving.try_lock()) else { return Some(INTERVAL) };
         if let Some(stalled_for) = node.commits_stalled_for().filter(|time| *time >= self.stalls.wait())
             && placement.others_are_a_quorum()
-            && !NamedMutant::STALLED_LEADER_STAYS.is_planted()
+            && !Mutant::StalledLeaderStays.is_planted()
         {
             tracing::warn!(?stalled_for, "no quorum receives this leader's entries: stepping down");
             node.view().explain_next_leader(format!("no quorum received the entries of node {}", node.id()));

@@ -2,13 +2,10 @@
 
 use std::time::Duration;
 
-use alert_core::mutants::NamedMutant;
-
-use crate::{
-    limits::SERVED_STALENESS_MAX,
-    raft::transport::link::{Fitness, Offer},
-    storage::types::NodeId,
-};
+use alert_core::mutants::Mutant;
+use alert_raft::transport::link::{Fitness, Offer};
+use alert_runtime::limits::SERVED_STALENESS_MAX;
+use alert_storage::types::NodeId;
 
 /// A voter is slow if its latency exceeds twice the best one by this much.
 const MARGIN: Duration = Duration::from_millis(200);
@@ -50,7 +47,7 @@ pub fn successors(leader: &Voter, others: &[Voter]) -> (Vec<NodeId>, Option<Reas
         let limit = rivals.filter_map(|other| other.offer.latency).min().map(|fastest| 2 * fastest + MARGIN);
         // A voter of an old release reports no latency, and counts as neither faster nor slower than the leader.
         let is_slow = limit.is_some() && voter.offer.latency.or(leader.offer.latency) > limit;
-        let unreached = if NamedMutant::REACH_IGNORED.is_planted() { 0 } else { voter.unreached };
+        let unreached = if Mutant::ReachIgnored.is_planted() { 0 } else { voter.unreached };
         // A member that is cut off answers no search, which is worse than slow writes until those fail searches too.
         ((class(voter), is_slow && is_too_slow(voter)), unreached, is_slow, voter.site)
     };

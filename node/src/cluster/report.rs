@@ -3,17 +3,17 @@
 use std::{fmt, io, sync::Arc};
 
 use alert_core::pb;
+use alert_raft::{RaftNode, transport::advertisements::store_wants_vote};
+use alert_runtime::{
+    health::{Condition, Effect},
+    seam::Lane,
+};
+use alert_storage::Storage;
 use openraft::storage::RaftLogStorage;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use super::placement::Placement;
-use crate::{
-    health::{Condition, Effect},
-    raft::{RaftNode, transport::advertisements::store_wants_vote},
-    seam::Lane,
-    storage::Storage,
-};
 
 /// Where a log ends. Ordered by term first, as in an election: a deposed leader may have a longer log that lacks
 /// acknowledged writes.

@@ -3,9 +3,8 @@
 use std::time::Duration;
 
 use alert_core::{codec, pb, state::command::Command};
+use alert_raft::RaftNode;
 use tokio::time::timeout;
-
-use crate::raft::RaftNode;
 
 /// `ForwardRequest::method`; no method of the client port has this name.
 pub(crate) const METHOD: &str = "/alertstore.internal/NoteStore";

@@ -8,16 +8,19 @@ use std::time::Duration;
 use alert_cluster_config::build_info;
 use alert_core::{
     pb,
-    state::{command::Command, is_founded, read_command_level},
+    state::{FLOOR_LEVEL, command::Command, is_founded, read_command_level},
 };
-use futures::future::join_all;
-
-use crate::{
+use alert_raft::{
+    RaftNode,
+    propose::store_proposal,
+    transport::{handshake::FLOOR_ADVICE, peers::ConnectionKind},
+};
+use alert_runtime::{
     backend::{AdminError, Deadline},
     health::{Condition, Round},
-    raft::{RaftNode, propose::store_proposal, transport::peers::ConnectionKind},
-    storage::types::NodeId,
 };
+use alert_storage::types::NodeId;
+use futures::future::join_all;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 const CHECK_INTERVAL: Duration = Duration::from_millis(250);
@@ -39,7 +42,15 @@ pub async fn watch(node: RaftNode) -> Round {
 
 pub(super) fn detect(node: &RaftNode) {
     let is_founded = node.newest().is_ok_and(|it| is_founded(&*it.view).unwrap_or(false));
-    let held = versions(node).ok().filter(|it| is_founded && it.holds_feature_version).map(|it| {
+    let versions = versions(node).ok().filter(|_| is_founded);
+    let below = versions.as_ref().filter(|it| it.feature_version < FLOOR_LEVEL).map(|it| {
+        format!(
+            "feature version {} is below {FLOOR_LEVEL}, which only a leader of this release enables; see {FLOOR_ADVICE}",
+            it.feature_version
+        )
+    });
+    node.health().set(Condition::BelowFloor, below);
+    let held = versions.filter(|it| it.holds_feature_version).map(|it| {
         format!(
             "feature version {} of {} is held; once every node is upgraded, run 'alertctl cluster finalise-upgrade'",
             it.feature_version, it.feature_version_supported

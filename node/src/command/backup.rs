@@ -4,18 +4,18 @@ use std::path::{Path, PathBuf};
 
 use alert_cluster_config::NodeConfig;
 use alert_core::alert::time::iso_text;
+use alert_runtime::seam::Host;
+use alert_storage::{
+    Stopped, backup,
+    backup::{BackupError, Taken},
+    data_directory::DirectoryOptions,
+    engine::EngineError,
+};
 
 use super::{guard, restore::Restore};
 use crate::{
     maintenance::staging,
-    seam::Host,
     server::{data_directories, rocks_engines},
-    storage::{
-        Stopped,
-        backup::{self, BackupError, Taken},
-        data_directory::DirectoryOptions,
-        engine::EngineError,
-    },
 };
 
 /// Copies the newest snapshot of a running node, or everything that a stopped one holds, to the directory `to`. With

@@ -4,11 +4,9 @@ use std::{fs, os::unix::fs::MetadataExt, sync::Arc};
 
 use alert_cluster_config::NodeConfig;
 use alert_core::state::Loss;
+use alert_runtime::net::{TcpConnector, Transport};
 
-use crate::{
-    net::{TcpConnector, Transport},
-    raft::survivors::Survivors,
-};
+use crate::recovery::survivors::Survivors;
 
 /// The operator's word on the members.
 #[derive(Debug, Clone, Default, clap::Args)]

@@ -5,15 +5,14 @@ use std::{io::ErrorKind, sync::Arc, time::Duration};
 
 use alert_cluster_config::NodeConfig;
 use alert_core::pb::{InitRequest, InitResponse, raft_service_client::RaftServiceClient};
+use alert_raft::{Timings, transport::channel::Channel};
+use alert_runtime::{
+    net::{TcpConnector, Transport},
+    seam::{Connector, PeerTarget},
+};
 use http::Uri;
 use tokio::time::{Instant, sleep};
 use tonic::Request;
-
-use crate::{
-    net::{TcpConnector, Transport},
-    raft::{Timings, transport::channel::Channel},
-    seam::{Connector, PeerTarget},
-};
 
 /// A node that has only just been started opens its disks before its ports.
 const STARTING: Duration = Duration::from_secs(10);

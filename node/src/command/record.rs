@@ -8,8 +8,10 @@ use std::{
 
 use alert_cluster_config::NodeConfig;
 use alert_core::audit::PROPOSED;
+use alert_runtime::seam::Host;
+use alert_storage::set_aside::PENDING;
 
-use crate::{audit::own, seam::Host, storage::set_aside::PENDING};
+use crate::audit::own;
 
 /// Records the intent, does the work, and records the outcome. A broken audit disk only causes a warning, because these
 /// commands rescue data.

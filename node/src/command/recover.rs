@@ -9,6 +9,17 @@ use std::{
 use alert_backup::{Identities, Segment, Store};
 use alert_cluster_config::NodeConfig;
 use alert_core::alert::time::iso_text;
+use alert_runtime::{
+    net::Transport,
+    seam::{Host, RealFiles},
+};
+use alert_storage::{
+    Stopped, Storage,
+    backup::{Choices, Epoch, Later, LogSegment, entry_checksum},
+    recover,
+    recover::Survey,
+    state::StateStore,
+};
 use anyhow::{Error, anyhow};
 
 use super::guard::{
@@ -16,15 +27,7 @@ use super::guard::{
 };
 use crate::{
     maintenance::{s3_options, signing_key},
-    net::Transport,
-    seam::{Host, RealFiles},
     server::{data_directories, raft_options, rocks_engines},
-    storage::{
-        Stopped, Storage,
-        backup::{Choices, Epoch, Later, LogSegment, entry_checksum},
-        recover::{self, Survey},
-        state::StateStore,
-    },
 };
 
 /// How long a recovery waits for the backup store.
@@ -50,12 +53,7 @@ pub struct Overrides {
 ///
 /// # Errors
 /// One sentence.
-pub fn recover(config: &NodeConfig, confirmed: bool) -> Result<String, String> {
-    recover_with(config, confirmed, &Overrides::default())
-}
-
-/// [`recover()`] with options.
-pub fn recover_with(config: &NodeConfig, confirmed: bool, overrides: &Overrides) -> Result<String, String> {
+pub fn recover(config: &NodeConfig, confirmed: bool, overrides: &Overrides) -> Result<String, String> {
     guard::run(async {
         guard::check_user(config)?;
         let (host, directories) = (Host::real(), data_directories(config));

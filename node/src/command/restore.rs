@@ -8,6 +8,15 @@ use std::{
 
 use alert_cluster_config::NodeConfig;
 use alert_core::alert::time::iso_text;
+use alert_runtime::{
+    net::Transport,
+    seam::{Host, RealFiles},
+};
+use alert_storage::{
+    backup,
+    backup::{BackupError, Replay, RestoreOptions, derived_id},
+    data_directory::check_free,
+};
 use anyhow::ensure;
 
 use super::{
@@ -16,13 +25,7 @@ use super::{
 };
 use crate::{
     maintenance::{selection::Selection, signing_key, staging},
-    net::Transport,
-    seam::{Host, RealFiles},
     server::{audit_options, data_directories, raft_options, rocks_engines},
-    storage::{
-        backup::{self, BackupError, Replay, RestoreOptions, derived_id},
-        data_directory::check_free,
-    },
 };
 
 const DRILL_ADVICE: &str = "To test a backup beside a running cluster, pass --drill.";
@@ -58,7 +61,7 @@ impl Restore {
     pub fn run(&self, config: &NodeConfig) -> Result<String, String> {
         if self.drill {
             // It may share the cores with a serving node.
-            crate::seam::lower_priority();
+            alert_runtime::seam::lower_priority();
         }
         guard::run(async {
             let audit_lock = File::open(&config.storage.audit_directory).ok();

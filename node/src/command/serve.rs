@@ -3,20 +3,23 @@
 use std::{env, fs::File, os::unix::process::CommandExt, path::Path, pin::pin, process::Command, time::Duration};
 
 use alert_cluster_config::{ConfigError, NodeConfig, node::Environment};
+use alert_runtime::{
+    health::Condition,
+    net::Transport,
+    ops,
+    ops::{metric, otlp::Exporter},
+    seam::{Clock, RealFiles, SystemClock},
+};
 use futures::future::select;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 use super::options_file;
 use crate::{
-    health::Condition,
     monitor::{
         trust::{WatchedFiles, check_crls},
         trust_warnings,
     },
-    net::Transport,
-    ops::{self, metric, otlp::Exporter},
     preflight,
-    seam::{Clock, RealFiles, SystemClock},
     server::{Server, ServerError, StartOptions, disks},
 };
 
@@ -42,7 +45,7 @@ pub fn load(path: &Path) -> Result<NodeConfig, ConfigError> {
 ///
 /// # Errors
 /// One sentence: why a node would not start with it, or would not take it over.
-pub fn check(config: &NodeConfig) -> Result<(), String> {
+fn check_config(config: &NodeConfig) -> Result<(), String> {
     ops::log_filter(&config.log.filter)?;
     let backup = crate::maintenance::Settings::read(&config.backup)?;
     // All files that are missing at once, and not one for each try.
@@ -80,12 +83,7 @@ pub fn check(config: &NodeConfig) -> Result<(), String> {
 ///
 /// # Errors
 /// One sentence: why it did not start, or why it had to stop.
-pub fn run(config: NodeConfig, path: &Path) -> Result<(), String> {
-    run_with(config, path, &StartOptions::default())
-}
-
-/// [`run`] with options.
-pub fn run_with(config: NodeConfig, path: &Path, options: &StartOptions) -> Result<(), String> {
+pub fn run(config: NodeConfig, path: &Path, options: &StartOptions) -> Result<(), String> {
     ops::init_logging(config.log.format, &config.log.filter)?;
     ops::resources::raise_open_files_max();
     for warning in preflight::limit_warnings(&config) {
@@ -120,7 +118,7 @@ async fn serve(config: NodeConfig, path: &Path, options: &StartOptions) -> Resul
         tokio::time::sleep(START_GRACE).await
     };
     let started = tokio::select! {
-        started = Server::start_with(config, metrics, options) => started,
+        started = Server::start(config, metrics, options) => started,
         () = abandoned => return Err(format!("the start had not finished {START_GRACE:?} after SIGTERM")),
     };
     let cannot_rejoin = |error| format!("failed to set the data aside for a rejoin: {error}");
@@ -205,12 +203,12 @@ fn listen(kind: SignalKind) -> Result<Signal, String> {
     signal(kind).map_err(|error| format!("failed to install a signal handler: {error}"))
 }
 
-/// [`check`], for a node that would start with these options.
-pub fn check_with(config: &NodeConfig, options: &StartOptions) -> Result<(), String> {
+/// Fails if a node would not start with this configuration and these options.
+pub fn check(config: &NodeConfig, options: &StartOptions) -> Result<(), String> {
     crate::monitor::home::configured(config, options.home_country.as_deref())?;
     let policy = options.checked_policy(config).map_err(|error| error.to_string())?;
     for warning in policy.into_iter().flat_map(|it| it.unmatched(&config.tls).into_iter().chain(it.warnings)) {
         eprintln!("alertd: warning: {warning}");
     }
-    check(config)
+    check_config(config)
 }

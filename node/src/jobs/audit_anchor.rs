@@ -4,16 +4,15 @@
 use std::time::Duration;
 
 use alert_core::state::command::Command;
-use tokio::{sync::watch, time::timeout};
-
-pub use crate::raft::transport::wire::AuditHead;
-use crate::{
+pub use alert_raft::transport::wire::AuditHead;
+use alert_raft::{RaftNode, limits::ANCHOR_PATIENCE, propose::store_proposal, transport::wire};
+use alert_runtime::{
     backend::Deadline,
     health::{Duty, Round},
     limits::AUDIT_ANCHOR_INTERVAL,
-    raft::{RaftNode, limits::ANCHOR_PATIENCE, propose::store_proposal, transport::wire},
-    storage::types::NodeId,
 };
+use alert_storage::types::NodeId;
+use tokio::{sync::watch, time::timeout};
 
 /// Proposes the head whenever it has moved.
 pub(super) struct Anchors {

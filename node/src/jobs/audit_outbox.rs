@@ -3,20 +3,19 @@
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 use alert_core::{
-    mutants::NamedMutant,
+    mutants::Mutant,
     state::{
         command::Command,
         outbox::{Positions, Queues, read_queues},
     },
 };
-use tokio::sync::watch;
-
-use crate::{
+use alert_raft::RaftNode;
+use alert_runtime::{
     backend::AuditBackend,
     health::{Duty, Round},
-    raft::RaftNode,
-    storage::state::Position,
 };
+use alert_storage::state::Position;
+use tokio::sync::watch;
 
 /// No response waits for a copy, so many share one fsync.
 const COPY_INTERVAL: Duration = Duration::from_millis(200);
@@ -85,7 +84,7 @@ fn trimmable(queues: &Queues, members: &BTreeMap<u64, Positions>, voters: &[u64]
         copied.sort_unstable();
         let by_majority = copied.iter().nth_back(voters.len() / 2).copied().unwrap_or(0);
         let mut next = by_majority.min(copied_by(origin).unwrap_or(u64::MAX));
-        if NamedMutant::OUTBOX_TRIMMED_EARLY.is_planted() {
+        if Mutant::OutboxTrimmedEarly.is_planted() {
             next = queue.end;
         }
         next = next.min(queue.end).min(queue.start + TRIM_ITEMS_MAX);

@@ -3,11 +3,10 @@
 use std::{sync::Arc, time::Duration};
 
 use alert_core::state::{command::Command, read_retirement};
-
-use crate::{
+use alert_raft::RaftNode;
+use alert_runtime::{
     backend::AuditBackend,
     health::{Duty, Round},
-    raft::RaftNode,
 };
 
 /// The retirement moves forward in steps of at least this length.

@@ -2,13 +2,12 @@
 
 use std::{collections::BTreeMap, io, sync::Arc, time::Duration};
 
-use crate::{
-    audit::{
-        AuditLog,
-        space::{FULL, file_bytes},
-    },
-    health::{Condition, Duty, Round},
-    raft::RaftNode,
+use alert_raft::RaftNode;
+use alert_runtime::health::{Condition, Duty, Round};
+
+use crate::audit::{
+    AuditLog,
+    space::{FULL, file_bytes},
 };
 
 const INTERVAL: Duration = Duration::from_secs(1);

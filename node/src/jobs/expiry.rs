@@ -4,12 +4,9 @@
 use std::time::Duration;
 
 use alert_core::state::{command::Command, next_due_ms, urgent_items};
+use alert_raft::RaftNode;
+use alert_runtime::health::{Duty, Round};
 use tokio::time::Instant;
-
-use crate::{
-    health::{Duty, Round},
-    raft::RaftNode,
-};
 
 /// Longest time between two looks.
 pub const LOOK_INTERVAL: Duration = Duration::from_millis(250);

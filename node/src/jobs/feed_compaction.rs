@@ -5,8 +5,8 @@
 use std::time::Duration;
 
 use alert_core::state::{Meta, RuleCache, View, ViewError, command::Command, compactable_before};
-
-use crate::{health::Round, raft::RaftNode};
+use alert_raft::RaftNode;
+use alert_runtime::health::Round;
 
 /// Time between two looks when nothing is old.
 const LOOK_INTERVAL: Duration = Duration::from_secs(60);

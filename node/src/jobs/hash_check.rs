@@ -3,17 +3,14 @@
 use std::{collections::BTreeMap, time::Duration};
 
 use alert_core::state::{HashMark, Meta, command::Command, is_hash_in_doubt, read_hash_mark};
+use alert_raft::{
+    RaftNode,
+    transport::{peers::Peers, wire},
+};
+use alert_runtime::health::{Condition, Duty, Round};
+use alert_storage::types::NodeId;
 use futures::future::join_all;
 use tokio::time::{Instant, sleep, timeout};
-
-use crate::{
-    health::{Condition, Duty, Round},
-    raft::{
-        RaftNode,
-        transport::{peers::Peers, wire},
-    },
-    storage::types::NodeId,
-};
 
 /// How long a request waits for a connection to a voter.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);

@@ -13,7 +13,9 @@ mod tick;
 
 use std::{sync::Arc, time::Duration};
 
-use crate::{audit::AuditLog, raft::RaftNode};
+use alert_raft::RaftNode;
+
+use crate::audit::AuditLog;
 
 /// A job that works through a whole index or directory is overdue after this long.
 const LONG_ROUND: Duration = Duration::from_secs(3600);
@@ -38,7 +40,8 @@ pub(crate) fn start(node: &RaftNode, audit: &Arc<AuditLog>) {
             .repeat(node, audit_retention::DeleteRetired { log: audit.clone(), done_ms: 0 });
     }
     health.job("audit outbox copy").repeat(node, audit_outbox::CopyOutbox { log: audit.clone(), copied: None });
-    let anchors = health.job("audit anchor").retry_after(Duration::from_secs(1), crate::limits::AUDIT_ANCHOR_INTERVAL);
+    let anchors =
+        health.job("audit anchor").retry_after(Duration::from_secs(1), alert_runtime::limits::AUDIT_ANCHOR_INTERVAL);
     anchors.repeat(node, audit_anchor::Anchors { head: audit.head(), anchored: 0 });
     health
         .job("audit upkeep")

@@ -4,21 +4,20 @@
 use std::time::Duration;
 
 use alert_core::state::{IndexBuild, command::Command, read_rules};
+use alert_raft::{
+    RaftNode,
+    transport::{peers::Peers, wire},
+};
+use alert_runtime::{
+    health::{Condition, Duty, Round},
+    seam::Lane,
+};
+use alert_storage::{
+    state::{StateError, Worked},
+    types::NodeId,
+};
 use futures::future::join_all;
 use tokio::time::timeout;
-
-use crate::{
-    health::{Condition, Duty, Round},
-    raft::{
-        RaftNode,
-        transport::{peers::Peers, wire},
-    },
-    seam::Lane,
-    storage::{
-        state::{StateError, Worked},
-        types::NodeId,
-    },
-};
 
 /// Between two looks for work.
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);

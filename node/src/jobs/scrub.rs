@@ -2,15 +2,14 @@
 
 use std::time::Duration;
 
-use tokio::time::Instant;
-
-use crate::{
+use alert_raft::RaftNode;
+use alert_runtime::{
     health::{Condition, Duty, Round},
     ops::metric,
-    raft::RaftNode,
     seam::Lane,
-    storage::state::{Scrub, StateError, StateStore},
 };
+use alert_storage::state::{Scrub, StateError, StateStore};
+use tokio::time::Instant;
 
 /// Bytes of one step. Reads share its worker queue.
 const STEP_BYTES: usize = 1 << 20;

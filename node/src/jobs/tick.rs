@@ -5,8 +5,8 @@
 use std::time::Duration;
 
 use alert_core::state::{Meta, command::Command};
-
-use crate::{health::Round, raft::RaftNode};
+use alert_raft::RaftNode;
+use alert_runtime::health::Round;
 
 /// Longest time without an entry, in replicated time.
 const QUIET_MAX: Duration = Duration::from_secs(3600);

@@ -5,18 +5,17 @@ use std::{path::PathBuf, time::Duration};
 
 use alert_backup::{Owner, S3Options, Store};
 use alert_core::state::read_store_id;
+use alert_runtime::{
+    health::Effect,
+    seam::{Host, Lane},
+};
+use alert_storage::data_directory::replace_file;
 use anyhow::bail;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use super::{Maintenance, s3_options};
-use crate::{
-    cluster::store_id,
-    health::Effect,
-    recovery::witness::Witness,
-    seam::{Host, Lane},
-    storage::data_directory::replace_file,
-};
+use crate::{cluster::store_id, recovery::witness::Witness};
 
 /// After this time the credentials are read again.
 const REOPEN_AFTER: Duration = Duration::from_secs(10);

@@ -4,8 +4,7 @@ use std::fs;
 
 use alert_cluster_config::{Config, NodeConfig};
 use alert_core::pb;
-
-use crate::ops::Health;
+use alert_runtime::ops::Health;
 
 /// The kernel's files that describe the machine and this process.
 const MACHINE_FILES: [&str; 7] = [
@@ -23,7 +22,7 @@ pub fn collect(config: &NodeConfig, health: &Health, metrics: String) -> pb::Dia
     let processors = std::thread::available_parallelism().map_or(0, usize::from);
     pb::DiagnosticsResponse {
         configuration: without_identity_rules(config).to_toml(),
-        health: crate::ops::check_lines(&health.ready().1),
+        health: alert_runtime::ops::check_lines(&health.ready().1),
         metrics,
         machine: format!("# processors\n{processors}\n\n{}", MACHINE_FILES.map(section).concat()),
         answer: None,

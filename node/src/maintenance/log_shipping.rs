@@ -6,19 +6,14 @@
 use std::{collections::VecDeque, ops::ControlFlow, sync::Arc, time::Duration};
 
 use alert_backup::{Error, Position, Recipients, Register, Signed, Store};
-use alert_core::{
-    mutants::NamedMutant,
-    state::{RUNS_LEVEL, read_command_level},
-};
+use alert_core::mutants::Mutant;
+use alert_runtime::health::{Condition, Duty, Effect, Phase, Round};
+use alert_storage::backup::{LogSegment, applied_checksum};
 use anyhow::{Context, anyhow};
 use tokio::time::{Instant, timeout};
 
 use super::{Maintenance, destination::Destination, failures};
-use crate::{
-    health::{Condition, Duty, Effect, Phase, Round},
-    recovery::witness::{Comparison, Witness},
-    storage::backup::{LogSegment, applied_checksum},
-};
+use crate::recovery::witness::{Comparison, Witness};
 
 /// The time between two rounds.
 pub const INTERVAL: Duration = Duration::from_millis(1500);
@@ -152,7 +147,7 @@ impl Shipper {
         if let Some(position) = &stored {
             match witness.compare(position, confirmed).await? {
                 Comparison::Agrees => {}
-                _ if NamedMutant::WITNESS_IGNORED.is_planted() => {}
+                _ if Mutant::WitnessIgnored.is_planted() => {}
                 Comparison::Undecided => return NEXT,
                 Comparison::Contradicts if position.is_signed_by(&node.signing_key()) => {
                     return Ok(ControlFlow::Break(()));
@@ -247,7 +242,7 @@ impl Shipper {
                     Some(segment) => {
                         let keys = (self.recipients.clone(), node.signing_key());
                         let stored = store.put_segment(position.epoch, segment.indexes(), segment.encode(), keys).await;
-                        if !NamedMutant::SHIPPING_IGNORES_FAILURE.is_planted() {
+                        if !Mutant::ShippingIgnoresFailure.is_planted() {
                             stored?;
                         }
                         (position.last_index, position.revision) = (*segment.indexes().end(), view.meta().revision);
@@ -267,11 +262,7 @@ impl Shipper {
             (position.node_id, position.written_ms) = (node.config.node.id, node.host.clock.wall_ms());
             let (register, signed) = (&mut self.register.1, position.clone().signed(&node.signing_key()));
             self.owes_position = true;
-            if read_command_level(&view)? < RUNS_LEVEL {
-                register.write_in_place(store, &signed).await?;
-            } else {
-                register.write(store, &signed).await?;
-            }
+            register.write(store, &signed).await?;
             (self.owes_position, self.beat) = (false, (position.written_ms, Instant::now()));
             if is_done {
                 return Ok(());

@@ -30,6 +30,15 @@ use std::{sync::Arc, time::Duration};
 use alert_backup::{Position, SigningKey};
 use alert_cluster_config::NodeConfig;
 use alert_core::pb;
+use alert_raft::RaftNode;
+use alert_runtime::{
+    backend::{AdminError, BoxFuture, Deadline, MaintenanceBackend, Store},
+    health::{Condition, Phase, Round},
+    net::Transport,
+    ops::{Health, metric},
+    seam::Host,
+};
+use alert_storage::{Storage, drill::Gate, engine::Engines};
 use tokio::sync::watch;
 
 pub use self::settings::{Settings, s3_options};
@@ -43,15 +52,8 @@ use self::{
 };
 use crate::{
     audit::AuditLog,
-    backend::{AdminError, BoxFuture, Deadline, MaintenanceBackend, Store},
     cluster::{Admin, cluster_checks::ClusterChecks},
-    health::{Condition, Phase, Round},
-    net::Transport,
-    ops::{Health, metric},
-    raft::RaftNode,
     recovery::outages::Outages,
-    seam::Host,
-    storage::{Storage, drill::Gate, engine::Engines},
 };
 
 /// How often the age metrics are updated and idle sessions are released.

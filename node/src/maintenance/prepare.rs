@@ -4,18 +4,18 @@ use std::{fmt::Display, sync::Arc, time::Duration};
 
 use alert_backup::{Index, IndexFile, Recipients, Signed, SigningKey, Source, limits::PIECE_BYTES};
 use alert_core::alert::time::iso_text;
-
-use super::Setup;
-use crate::{
+use alert_runtime::{
     backend::{AdminBackend, AdminError, BoxFuture, Deadline, Store},
-    cluster::Admin,
     net::Transport,
     seam::Host,
-    storage::{
-        backup::{Export, Inspection},
-        engine::Engines,
-    },
 };
+use alert_storage::{
+    backup::{Export, Inspection},
+    engine::Engines,
+};
+
+use super::Setup;
+use crate::cluster::Admin;
 
 /// How long building a snapshot may take. It computes the checksums of all new files.
 const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(3600);

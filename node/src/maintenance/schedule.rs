@@ -8,15 +8,15 @@ use alert_backup::{
     limits::{DAY_MS, ERASURE_DELAY_MS},
 };
 use alert_core::alert::time::iso_text;
+use alert_runtime::{
+    backend::{AuditEntry, AuditSink},
+    health::{Condition, Duty, Round},
+};
 use anyhow::{Context, anyhow};
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::{Maintenance, destination::Destination, failures, log_shipping, prepare::Preparer, sessions::LIFETIME_MAX};
-use crate::{
-    audit::{AuditLog, own},
-    backend::{AuditEntry, AuditSink},
-    health::{Condition, Duty, Round},
-};
+use crate::audit::{AuditLog, own};
 
 /// The pause after a failure doubles between these bounds, and never exceeds the interval.
 pub const RETRY_AFTER: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(300));

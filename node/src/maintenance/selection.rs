@@ -9,13 +9,11 @@ use std::{
 use alert_backup::{Catalogue, Error, Identities, Index, Owner, Position, Signed, SigningKey, Store};
 use alert_cluster_config::NodeConfig;
 use alert_core::alert::time::iso_text;
+use alert_runtime::seam::{Clock, SystemClock};
+use alert_storage::{backup::MANIFEST, checkpoint::Manifest};
 use tokio::time::{Instant, sleep_until};
 
 use super::{log_shipping, s3_options, staging::Options};
-use crate::{
-    seam::{Clock, SystemClock},
-    storage::{backup::MANIFEST, checkpoint::Manifest},
-};
 
 /// A cluster that has not written for this long, by this machine's clock, is not waited for.
 const SILENT_AFTER: Duration = Duration::from_secs(600);

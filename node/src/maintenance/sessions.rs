@@ -2,15 +2,15 @@
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
+use alert_runtime::{
+    backend::{AdminError, Deadline},
+    seam::Host,
+};
 use parking_lot::Mutex;
 use tokio::{sync::watch, time::Instant};
 use tokio_util::task::AbortOnDropHandle;
 
 use super::prepare::{Prepared, Preparer};
-use crate::{
-    backend::{AdminError, Deadline},
-    seam::Host,
-};
 
 /// A further session replaces the one that has been idle longest.
 const SESSIONS_MAX: usize = 4;

@@ -5,17 +5,17 @@ use std::{collections::BTreeMap, path::PathBuf, sync::Arc, time::Duration};
 
 use alert_backup::{AuditWriter, Recipients};
 use alert_core::state::read_retirement;
-use anyhow::{Context, anyhow};
-use tokio::time::Instant;
-
-use super::{Maintenance, destination::Destination, failures, upload::Upload};
-use crate::{
-    audit::{AuditLog, space::file_bytes},
+use alert_runtime::{
     backend::AuditBackend,
     health::{Condition, Duty, Phase, Round},
     limits::reserve_bytes,
     seam::Lane,
 };
+use anyhow::{Context, anyhow};
+use tokio::time::Instant;
+
+use super::{Maintenance, destination::Destination, failures, upload::Upload};
+use crate::audit::{AuditLog, space::file_bytes};
 
 /// After this time the archive is listed again, so that its holes are filled and superseded objects are deleted.
 const LISTING_INTERVAL: Duration = Duration::from_secs(3600);

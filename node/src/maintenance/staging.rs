@@ -9,14 +9,12 @@ use std::{
 
 use alert_backup::{ERASURES, Error, Plan, Segment, limits::TRANSFERS_MAX};
 use alert_cluster_config::NodeConfig;
+use alert_runtime::seam::{FileSystem, RealFiles};
+use alert_storage::{backup::Replay, data_directory::clear_unfinished, limits::DISK_RESERVE_BYTES};
 use futures::{StreamExt, stream};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 use super::selection::{MAY_COME_BACK, Selection, Signatures, Until};
-use crate::{
-    seam::{FileSystem, RealFiles},
-    storage::{backup::Replay, data_directory::clear_unfinished, limits::DISK_RESERVE_BYTES},
-};
 
 /// The name of the temporary directory. It is fixed, so that the next restore removes what a killed one left.
 const STAGING: &str = "alertd-restore.tmp";
@@ -301,7 +299,7 @@ mod tests {
         let (state, file) = (directory.path(), directory.path().join("1.sst"));
         fs::write(&file, "data").unwrap();
         assert!(check_space(1, state, None, state).is_err() && file.exists());
-        fs::write(state.join(crate::storage::data_directory::RESTORING), "").unwrap();
+        fs::write(state.join(alert_storage::data_directory::RESTORING), "").unwrap();
         assert!(check_space(1, state, None, state).is_ok() && !file.exists());
     }
 

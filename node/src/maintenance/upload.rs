@@ -5,15 +5,12 @@ use std::{io, ops::Range, path::Path};
 use alert_audit::{Indexes, LogFile};
 use alert_backup::{AuditWriter, Recipients, Safety, Span, Store, limits::PIECE_BYTES};
 use alert_core::audit::{End, LOG_ID_FILE, first_sequence};
+use alert_runtime::{health::Condition, seam::Lane};
+use alert_storage::data_directory::IDENTITY;
 use anyhow::{Context, ensure};
 
 use super::{Maintenance, failures};
-use crate::{
-    audit::{Held, SeamDisk},
-    health::Condition,
-    seam::Lane,
-    storage::data_directory::IDENTITY,
-};
+use crate::audit::{Held, SeamDisk};
 
 pub struct Upload<'a> {
     node: &'a Maintenance,

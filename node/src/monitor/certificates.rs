@@ -7,14 +7,13 @@ use alert_cluster_config::{
     tls::{CaStatus, NodeTls},
 };
 use alert_core::alert::time::iso_text;
-use metrics::gauge;
-
-use crate::{
+use alert_raft::RaftNode;
+use alert_runtime::{
     health::{Condition, Duty, Health, Round},
     net::Transport,
     ops::metric,
-    raft::RaftNode,
 };
+use metrics::gauge;
 
 const INTERVAL: Duration = Duration::from_secs(1);
 

@@ -5,10 +5,10 @@ use std::time::Duration;
 use alert_core::state::{
     ViewError, count_late_copies, count_overdue_hits, exchange, purge_order, read_agreements, read_rules, scan_reviews,
 };
+use alert_raft::RaftNode;
+use alert_runtime::{backend::ReadHandle, health::Round, ops::metric, seam::Lane};
 use metrics::gauge;
 use tokio::time::Instant;
-
-use crate::{backend::ReadHandle, health::Round, ops::metric, raft::RaftNode, seam::Lane};
 
 const INTERVAL: Duration = Duration::from_secs(5);
 /// The pause after a pass is at least this many times as long as the pass, so a large backlog costs little CPU time.

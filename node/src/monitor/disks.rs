@@ -2,16 +2,15 @@
 
 use std::{path::PathBuf, time::Duration};
 
-use metrics::gauge;
-
-use crate::{
+use alert_raft::RaftNode;
+use alert_runtime::{
     health::{Condition, Duty, Round},
     limits::reserve_bytes,
     ops::metric,
-    raft::RaftNode,
     seam::{DiskUsage, Lane},
-    storage::set_aside::Disks,
 };
+use alert_storage::set_aside::Disks;
+use metrics::gauge;
 
 const INTERVAL: Duration = Duration::from_millis(500);
 const MIB: u64 = 1 << 20;

@@ -8,15 +8,14 @@ use alert_core::{
     pb,
     state::{ViewError, read_agreements},
 };
-use metrics::gauge;
-
-use crate::{
+use alert_raft::RaftNode;
+use alert_runtime::{
     health::{Condition, Duty, Round},
     net::Transport,
     ops::metric,
-    raft::RaftNode,
     seam::Lane,
 };
+use metrics::gauge;
 
 const INTERVAL: Duration = Duration::from_secs(1);
 

@@ -7,8 +7,8 @@ use alert_core::{
     alert::rules::home_party,
     state::{is_founded, read_home},
 };
-
-use crate::{health::Condition, raft::RaftNode};
+use alert_raft::RaftNode;
+use alert_runtime::health::Condition;
 
 const INTERVAL: Duration = Duration::from_millis(200);
 

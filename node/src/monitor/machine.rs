@@ -2,14 +2,13 @@
 
 use std::time::Duration;
 
-use metrics::gauge;
-
-use crate::{
+use alert_raft::RaftNode;
+use alert_runtime::{
     health::{Condition, Round},
     ops::{metric, resources},
-    raft::RaftNode,
     seam::{Lane, run},
 };
+use metrics::gauge;
 
 const INTERVAL: Duration = Duration::from_secs(5);
 /// A node with fewer spare file descriptors is about to fail to accept connections and to open data files.

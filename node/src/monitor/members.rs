@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use alert_runtime::ops::metric;
 use metrics::gauge;
 
-use crate::{cluster::Admin, ops::metric};
+use crate::cluster::Admin;
 
 type Labels = [(&'static str, String); 3];
 

@@ -16,14 +16,16 @@ pub mod trust;
 
 use std::{sync::Arc, time::Duration};
 
+use alert_runtime::{
+    health::{Duty, Phase},
+    net::Transport,
+};
+use alert_storage::set_aside::Disks;
 pub use certificates::trust_warnings;
 
 use crate::{
     audit::AuditLog,
     cluster::{Admin, upgrade},
-    health::{Duty, Phase},
-    net::Transport,
-    storage::set_aside::Disks,
 };
 
 /// What the detectors compare the node with.

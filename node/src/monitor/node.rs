@@ -3,15 +3,15 @@
 use std::{collections::BTreeSet, time::Duration};
 
 use alert_core::pb;
-use metrics::{counter, gauge};
-
-use super::{members::MemberGauges, sources::SourceGauges};
-use crate::{
+use alert_runtime::{
     backend::{AdminBackend, Leadership, Store},
-    cluster::Admin,
     health::{Condition, Duty, Effect, Round},
     ops::{Health, metric},
 };
+use metrics::{counter, gauge};
+
+use super::{members::MemberGauges, sources::SourceGauges};
+use crate::cluster::Admin;
 
 /// How often the node is looked at.
 const INTERVAL: Duration = Duration::from_millis(200);

@@ -2,16 +2,15 @@
 
 use std::time::Duration;
 
+use alert_api::Api;
 use alert_core::state::{ClusterQuota, View, ViewError, read_agreements};
-use metrics::gauge;
-
-use crate::{
-    api::Api,
+use alert_raft::RaftNode;
+use alert_runtime::{
     health::{Condition, Round},
     ops::metric,
-    raft::RaftNode,
     seam::Lane,
 };
+use metrics::gauge;
 
 const INTERVAL: Duration = Duration::from_secs(5);
 /// The rule `AlertStoreQuotaLow` has the same threshold.

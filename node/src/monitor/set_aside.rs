@@ -3,13 +3,12 @@
 use std::time::Duration;
 
 use alert_core::alert::time::iso_text;
-
-use crate::{
+use alert_raft::RaftNode;
+use alert_runtime::{
     health::{Condition, Round},
-    raft::RaftNode,
     seam::Lane,
-    storage::set_aside::{Disks, KEPT_MS},
 };
+use alert_storage::set_aside::{Disks, KEPT_MS};
 
 const INTERVAL: Duration = Duration::from_secs(10);
 

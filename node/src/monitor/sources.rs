@@ -6,13 +6,12 @@ use alert_core::{
     alert::SourceRecord,
     state::{awaits_load, read_source_records},
 };
-use metrics::gauge;
-
-use crate::{
+use alert_raft::RaftNode;
+use alert_runtime::{
     health::{Condition, Round},
     ops::metric,
-    raft::RaftNode,
 };
+use metrics::gauge;
 
 pub(super) async fn watch_load(node: RaftNode, always_awaits: bool) -> Round {
     let view = node.newest().ok().map(|handle| handle.view);

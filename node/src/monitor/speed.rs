@@ -2,16 +2,16 @@
 
 use std::{collections::VecDeque, time::Duration};
 
-use tokio::time::Instant;
-
-use crate::{
-    cluster::{Admin, placement::Delays},
+use alert_raft::{RaftNode, transport::link::median};
+use alert_runtime::{
     health::{Condition, Duty, Round},
     limits::SERVED_STALENESS_MAX,
     ops::metric,
-    raft::{RaftNode, transport::link::median},
-    storage::DiskWork,
 };
+use alert_storage::DiskWork;
+use tokio::time::Instant;
+
+use crate::cluster::{Admin, placement::Delays};
 
 const INTERVAL: Duration = Duration::from_millis(200);
 /// Three seconds.

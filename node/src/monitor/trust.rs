@@ -14,16 +14,15 @@ use alert_cluster_config::{
     tls::{NodeTls, TlsError},
 };
 use alert_core::state::read_revoked;
-use tokio::{task::spawn_blocking, time::sleep};
-
-use crate::{
-    audit::own,
-    cluster::Admin,
+use alert_runtime::{
     health::{Duty, Round},
     net::Transport,
     seam::{Host, Lane, RealFiles},
-    storage::data_directory::{CRL_VERSIONS, replace_file},
 };
+use alert_storage::data_directory::{CRL_VERSIONS, replace_file};
+use tokio::{task::spawn_blocking, time::sleep};
+
+use crate::{audit::own, cluster::Admin};
 
 const FILE_POLL: Duration = Duration::from_millis(500);
 const REVOCATION_POLL: Duration = Duration::from_millis(100);

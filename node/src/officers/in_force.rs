@@ -2,22 +2,17 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
+use alert_api::{Api, ApiError, ErrorCode, OfficerPolicy, Verified};
 use alert_cluster_config::officer_policy::CLAIMED;
 use alert_core::{
     alert::{Caller, Role},
     pb,
 };
+use alert_raft::RaftNode;
+use alert_runtime::backend::BoxFuture;
 use arc_swap::ArcSwap;
 
 use super::{Policy, refresh::Refresher};
-use crate::{
-    api::{
-        Api, ApiError, ErrorCode,
-        internal::{OfficerPolicy, Verified},
-    },
-    backend::BoxFuture,
-    raft::RaftNode,
-};
 
 /// The stored policy, as this node has read it.
 enum Stored {

@@ -5,6 +5,7 @@
 //! * `token`: validates a token; `signatures`: `ring` as the cryptography of `jsonwebtoken`
 //! * `claims`: what a valid token says about its holder
 
+mod callers;
 mod claims;
 mod in_force;
 mod policy;

@@ -7,6 +7,7 @@ use std::{
     sync::Arc,
 };
 
+use alert_api::{ApiError, Verified};
 use alert_cluster_config::{
     node::{ClientCa, TlsSection},
     officer_policy::{CERTIFICATE, CLAIMED, PolicyFile, PolicyRule},
@@ -17,8 +18,7 @@ use alert_core::{
 };
 use anyhow::{Context, Error};
 
-use super::{provider::Provider, token::Required};
-use crate::api::{ApiError, Callers, internal::Verified};
+use super::{callers::Callers, provider::Provider, token::Required};
 
 struct Rule {
     callers: Callers,

@@ -2,7 +2,9 @@
 
 use std::time::Duration;
 
+use alert_api::{ApiError, ErrorCode, Verified};
 use alert_cluster_config::officer_policy::{ProviderSettings, is_secure_url};
+use alert_runtime::ops::{https, metric};
 use anyhow::{Context, ensure};
 use arc_swap::ArcSwap;
 use reqwest::{Client, Url, redirect};
@@ -13,10 +15,6 @@ use tokio::{
 };
 
 use super::token::{KEPT_METADATA, Keys, Refusal, Required};
-use crate::{
-    api::{ApiError, ErrorCode, internal::Verified},
-    ops::{https, metric},
-};
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a call waits for a new key.

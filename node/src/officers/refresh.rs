@@ -2,6 +2,8 @@
 
 use std::{sync::Arc, time::Duration};
 
+use alert_raft::RaftNode;
+use alert_runtime::health::{Condition, Round};
 use tokio::{
     sync::Mutex,
     task::JoinHandle,
@@ -13,10 +15,6 @@ use super::{
     provider::{Fetch, Provider},
     stored::{self, KeySet, KeySets},
     token::Keys,
-};
-use crate::{
-    health::{Condition, Round},
-    raft::RaftNode,
 };
 
 /// A key that its provider has withdrawn is accepted for this long.

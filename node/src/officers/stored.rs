@@ -3,16 +3,13 @@
 use std::{collections::BTreeMap, io, path::PathBuf, time::Duration};
 
 use alert_core::pb;
+use alert_raft::RaftNode;
+use alert_runtime::seam::Lane;
+use alert_storage::data_directory::{PROVIDER_KEYS, replace_file};
 use futures::future::join_all;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tokio::time::timeout;
-
-use crate::{
-    raft::RaftNode,
-    seam::Lane,
-    storage::data_directory::{PROVIDER_KEYS, replace_file},
-};
 
 /// `ForwardRequest::method`; no method of the client port has this name.
 pub const METHOD: &str = "/alertstore.internal/ProviderKeys";

@@ -1,11 +1,11 @@
 //! Signed tokens in the shapes that each product documents. All values are invented.
 
+use alert_api::Verified;
 use data_encoding::BASE64URL_NOPAD;
 use ring::signature::{Ed25519KeyPair, KeyPair};
 use serde_json::{Value, json};
 
 use super::token::{Keys, Refusal, Required};
-use crate::api::internal::Verified;
 
 const ISSUER: &str = "https://sign-in.example/tenant/v2.0";
 const TRUST: &str = "http://sign-in.example/adfs/services/trust";

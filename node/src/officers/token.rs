@@ -1,11 +1,11 @@
 //! Validates a JSON Web Token with a provider's keys. No error repeats a part of the token.
 
+use alert_api::Verified;
 use alert_cluster_config::officer_policy::{Preset, ProviderSettings, TOKEN_BYTES_MAX};
 use jsonwebtoken::{AlgorithmFamily, DecodingKey, Validation, dangerous, errors::ErrorKind};
 use serde_json::Value;
 
 use super::{claims::Claims, signatures};
-use crate::api::internal::Verified;
 
 /// The clocks of a node and a provider may differ by this much.
 const LEEWAY_S: u64 = 30;

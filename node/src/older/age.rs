@@ -6,13 +6,9 @@
 use std::time::Duration;
 
 use alert_core::search::recheck::TIME_MARGIN_MS;
+use alert_runtime::{limits::CUT_OFF_AFTER, seam::Clock};
+use alert_storage::records::{seal, unseal};
 use serde::{Deserialize, Serialize};
-
-use crate::{
-    limits::CUT_OFF_AFTER,
-    seam::Clock,
-    storage::records::{seal, unseal},
-};
 
 pub const CLOCK_IN_DOUBT: &str = "it has restarted without a quorum, and its clock is in doubt";
 /// The wall clock may lose this much against the clock since boot.

@@ -21,22 +21,22 @@ use alert_core::{
     alert::time::iso_text,
     state::sites::{read_reports, read_sites},
 };
-use parking_lot::Mutex;
-use tokio::time::Instant;
-
-use self::age::{Ages, Now};
-use crate::{
-    audit::AuditLog,
+use alert_raft::RaftNode;
+use alert_runtime::{
     backend::{
         ReadHandle, Store,
         older::{Older, OlderStates},
     },
     health::{Condition, Duty, Round},
     limits::CUT_OFF_AFTER,
-    raft::RaftNode,
     seam::Lane,
-    storage::data_directory::replace_file,
 };
+use alert_storage::data_directory::replace_file;
+use parking_lot::Mutex;
+use tokio::time::Instant;
+
+use self::age::{Ages, Now};
+use crate::audit::AuditLog;
 
 const INTERVAL: Duration = Duration::from_millis(200);
 /// After a restart, the state may count as this much older than it is.

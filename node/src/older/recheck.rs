@@ -14,6 +14,17 @@ use alert_core::{
     alert::time::field_ms,
     state::{ViewError, read_rules, sites::Unchecked},
 };
+use alert_raft::RaftNode;
+use alert_runtime::{
+    backend::{AuditSink, ReadHandle},
+    health::{Condition, Duty, Round},
+    ops::metric,
+    seam::Lane,
+};
+use alert_storage::{
+    data_directory::replace_file,
+    records::{seal, unseal},
+};
 use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 
@@ -21,18 +32,7 @@ use super::{
     OlderData, report,
     search::{self, Checked, Search},
 };
-use crate::{
-    audit::AuditLog,
-    backend::{AuditSink, ReadHandle},
-    health::{Condition, Duty, Round},
-    ops::metric,
-    raft::RaftNode,
-    seam::Lane,
-    storage::{
-        data_directory::replace_file,
-        records::{seal, unseal},
-    },
-};
+use crate::audit::AuditLog;
 
 const FILE: &str = "rechecked-until";
 const INTERVAL: Duration = Duration::from_millis(250);

@@ -10,16 +10,14 @@ use alert_core::{
         sites::{SiteCommand, Unchecked},
     },
 };
+use alert_raft::RaftNode;
+use alert_runtime::backend::{Store, record_of};
 use prost::Message;
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, timeout};
 
 use super::search::{Found, Search};
-use crate::{
-    audit::AuditLog,
-    backend::{Store, record_of},
-    raft::RaftNode,
-};
+use crate::audit::AuditLog;
 
 /// `ForwardRequest::method`; no method of the client port has this name.
 pub(crate) const METHOD: &str = "/alertstore.internal/ReportRecheck";

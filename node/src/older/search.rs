@@ -15,9 +15,8 @@ use alert_core::{
     },
     state::{ViewError, normaliser_in_force, read_erasures_after, read_loss},
 };
+use alert_runtime::backend::{ReadHandle, older::AUDIT_MARK};
 use prost::Message;
-
-use crate::backend::{ReadHandle, older::AUDIT_MARK};
 
 const MISSED: &str = "The search used older data, which lacked this alert, so the officer may not have seen it. \
     The store found this candidate afterwards, and nobody has confirmed it.";

@@ -16,6 +16,12 @@ use std::{
 };
 
 use alert_core::{pb::PeerLoss, state::has_changed_after};
+use alert_raft::{RaftNode, transport::visit};
+use alert_runtime::{
+    health::{Condition, Phase, Round},
+    seam::PeerTarget,
+};
+use alert_storage::{fork::Fork, records::NodeRecord};
 use futures::future::join_all;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
@@ -23,12 +29,6 @@ use serde::{Deserialize, Serialize};
 use super::{
     loss::record_loss,
     outages::{OUTAGE_MIN, Outages},
-};
-use crate::{
-    health::{Condition, Phase, Round},
-    raft::{RaftNode, transport::visit},
-    seam::PeerTarget,
-    storage::{fork::Fork, records::NodeRecord},
 };
 
 const INTERVAL: Duration = Duration::from_secs(1);

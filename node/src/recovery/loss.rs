@@ -6,20 +6,20 @@ use alert_core::{
     pb,
     state::{Loss, command::Command},
 };
+use alert_raft::{RaftNode, transport::peers::ConnectionKind};
+use alert_runtime::{
+    backend::AdminError,
+    health::{Condition, Phase},
+    seam::Lane,
+};
+use alert_storage::{
+    inspect,
+    log::entry::proposed_at_ms,
+    types::{LogId, log_id},
+};
 use tokio::time::{Instant, sleep, timeout};
 
-use crate::{
-    backend::AdminError,
-    cluster::admin::propose_loss,
-    health::{Condition, Phase},
-    raft::{RaftNode, transport::peers::ConnectionKind},
-    seam::Lane,
-    storage::{
-        inspect,
-        log::entry::proposed_at_ms,
-        types::{LogId, log_id},
-    },
-};
+use crate::cluster::admin::propose_loss;
 
 /// How long a report may take.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(10);

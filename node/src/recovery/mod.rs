@@ -11,10 +11,6 @@ pub(crate) mod outages;
 pub mod readmit;
 pub mod rejoin;
 #[cfg(feature = "rocksdb")]
-mod released;
 pub mod survivors;
 #[cfg(feature = "backup")]
 pub(crate) mod witness;
-
-#[cfg(feature = "rocksdb")]
-pub use released::*;

@@ -4,16 +4,15 @@
 use std::{path::PathBuf, sync::Arc, time::Duration};
 
 use alert_core::state::FeedEntries;
+use alert_raft::RaftNode;
+use alert_runtime::{
+    health::{Phase, Round},
+    seam::Lane,
+};
+use alert_storage::data_directory::replace_file;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
-
-use crate::{
-    health::{Phase, Round},
-    raft::RaftNode,
-    seam::Lane,
-    storage::data_directory::replace_file,
-};
 
 const INTERVAL: Duration = Duration::from_millis(250);
 /// A shorter interruption, such as an election, is no outage.

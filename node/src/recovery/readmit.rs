@@ -11,25 +11,23 @@ use alert_core::{
     pb,
     state::{
         command::Command,
-        read_barred, read_command_level,
+        read_barred,
         sites::{Sites, read_sites},
     },
 };
+use alert_raft::{RaftNode, propose::store_proposal, transport::visit};
+use alert_runtime::{
+    backend::{AuditEntry, Deadline, Level, Store, record_of},
+    health::{Condition, Effect},
+    seam::{Connector, PeerIdentity},
+};
+use alert_storage::node_ids::read_used_node_ids;
 use anyhow::{bail, ensure};
 use futures::{StreamExt, stream::FuturesUnordered};
 use prost::Message;
 
-use crate::{
-    backend::{AuditEntry, Deadline, Level, Store, record_of},
-    cluster::join::join,
-    health::{Condition, Effect},
-    raft::{RaftNode, propose::store_proposal, transport::visit},
-    seam::{Connector, PeerIdentity},
-    storage::node_ids::read_used_node_ids,
-};
+use crate::cluster::join::join;
 
-/// From this feature version, every member accepts a certificate for a derived id.
-const REJOIN_LEVEL: u32 = 3;
 const DECISION_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Returns `pb::PeerRejoinAnswer::new_id`, or why the node must wait.
@@ -85,10 +83,6 @@ impl Readmission {
         }
         ensure!(self.node.options().admits_rejoins, "the leader runs without --rejoin");
         ensure!(certified < REJOIN_ID_STEP, "only a node with an id below {REJOIN_ID_STEP} can rejoin");
-        ensure!(
-            read_command_level(&*state.view)? >= REJOIN_LEVEL,
-            "the upgrade to feature version {REJOIN_LEVEL} is not finished"
-        );
         ensure!(
             asked.is_empty || self.node.possible_loss().is_none(),
             "the cluster may have lost writes that this disk still has"

@@ -6,15 +6,15 @@
 use std::{io, sync::Arc, time::Duration};
 
 use alert_core::pb;
+use alert_raft::RaftNode;
+use alert_runtime::{
+    health::{Condition, Duty, Effect, Health, Round},
+    seam::{Connector, Host, Lane},
+};
+use alert_storage::set_aside::{Disks, NO_DATA, SUPERSEDED};
 use tokio::time::sleep;
 
 use super::readmit::ask;
-use crate::{
-    health::{Condition, Duty, Effect, Health, Round},
-    raft::RaftNode,
-    seam::{Connector, Host, Lane},
-    storage::set_aside::{Disks, NO_DATA, SUPERSEDED},
-};
 
 const INTERVAL: Duration = Duration::from_millis(500);
 

@@ -3,15 +3,13 @@
 use std::{collections::BTreeSet, time::Duration};
 
 use alert_core::pb::NodeReport;
+use alert_raft::transport::visit::describe;
+use alert_runtime::seam::{Connector, PeerTarget};
+use alert_storage::recover::Survey;
 use futures::future::join_all;
 use tokio::time::timeout;
 
-use crate::{
-    cluster::report::LogEnd,
-    raft::transport::visit::describe,
-    seam::{Connector, PeerTarget},
-    storage::recover::Survey,
-};
+use crate::cluster::report::LogEnd;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 

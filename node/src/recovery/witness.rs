@@ -4,15 +4,15 @@ use std::{path::PathBuf, time::Duration};
 
 use alert_backup::{Position, Signed, SigningKey, Store};
 use alert_core::pb::PeerLoss;
+use alert_raft::RaftNode;
+use alert_runtime::{
+    health::{Condition, Phase},
+    seam::Lane,
+};
+use alert_storage::{backup::applied_checksum, data_directory::replace_file};
 use tokio::time::timeout;
 
 use super::{loss::report_loss, outages::Outages};
-use crate::{
-    health::{Condition, Phase},
-    raft::RaftNode,
-    seam::Lane,
-    storage::{backup::applied_checksum, data_directory::replace_file},
-};
 
 /// How long a node waits to apply the store's last entry.
 const CATCH_UP: Duration = Duration::from_secs(1);

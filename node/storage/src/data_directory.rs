@@ -26,14 +26,11 @@ use crate::{
     types::NodeId,
 };
 
-#[doc(hidden)]
 pub const IDENTITY: &str = "identity.json";
 /// Beside the Raft log. It is not tied to an identity, so it outlasts a rejoin.
 pub const CRL_VERSIONS: &str = "crl-versions.json";
 /// Beside the Raft log: the public keys of the officers' sign-in providers. It outlasts a rejoin too.
-#[doc(hidden)]
 pub const PROVIDER_KEYS: &str = "provider-keys.json";
-#[doc(hidden)]
 pub const RESTORING: &str = "RESTORING";
 pub(super) const SUSPECT: &str = "SUSPECT";
 /// A file system's own, at its root.
@@ -357,7 +354,6 @@ pub fn check_free(files: &dyn FileSystem, path: &Path) -> Result<(), DirectoryEr
 
 /// Deletes the files of a failed restore, so that their space counts as free.
 #[cfg(feature = "rocksdb")]
-#[doc(hidden)]
 pub fn clear_unfinished(files: &dyn FileSystem, path: &Path) -> Result<(), DirectoryError> {
     check_free(files, path)?;
     if files.exists(&path.join(RESTORING)) { clear_for_restore(files, path).map_err(unreadable(path)) } else { Ok(()) }

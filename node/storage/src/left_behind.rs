@@ -11,7 +11,6 @@ use alert_runtime::backend::members::{LogEnd, read_log_ends};
 use super::{node_ids::read_used_node_ids, state::StateStore};
 
 #[derive(Default)]
-#[doc(hidden)]
 pub struct LeftBehind {
     /// Ids and incarnations.
     pub members: BTreeMap<u64, String>,

@@ -12,13 +12,11 @@
 //! * `types`: the consensus types; `node_ids`: the ids of past and present members
 //! * [`inspect`]: read-only inspection of a store, for tests and tools
 
-#[doc(hidden)]
 pub mod audit_disk;
 pub mod backup;
 pub mod checkpoint;
 pub mod data_directory;
 mod disk_work;
-#[doc(hidden)]
 pub mod drill;
 pub mod engine;
 pub mod fork;

@@ -136,7 +136,6 @@ pub async fn recover(host: &Host, storage: &Storage, survey: &Survey, node: Node
 }
 
 /// [`recover`] with a change of the state after its whole log.
-#[doc(hidden)]
 pub async fn recover_and(
     host: &Host,
     storage: &Storage,

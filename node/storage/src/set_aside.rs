@@ -10,7 +10,7 @@ use std::{
 
 use alert_audit::OPEN_ENDED;
 use alert_cluster_config::identity::{certifies, first_id};
-use alert_core::{mutants::NamedMutant, state::family::LAYOUT_VERSION};
+use alert_core::{mutants::Mutant, state::family::LAYOUT_VERSION};
 use alert_runtime::seam::{FileSystem, Host};
 
 use super::data_directory::{
@@ -18,10 +18,8 @@ use super::data_directory::{
     check_free, make_directory, read_identity, replace_file, suspect_reason, write_identity,
 };
 
-#[doc(hidden)]
 pub const FOLDER: &str = "set-aside";
 /// In the audit directory: records that are not yet in the log.
-#[doc(hidden)]
 pub const PENDING: &str = "pending-records";
 /// The entries that are never moved.
 pub(super) const STAYING: [&str; 5] = [FOLDER, PENDING, LOST_AND_FOUND, CRL_VERSIONS, PROVIDER_KEYS];
@@ -31,7 +29,6 @@ pub const KEPT_MS: u64 = 6 * 3600 * 1000;
 pub const NO_DATA: &str = "it is empty, and its id was used before";
 
 /// The mark of a disk from before the node's last rejoin.
-#[doc(hidden)]
 pub const SUPERSEDED: &str = "the node has since rejoined with another disk";
 
 /// The three directories of a node.
@@ -100,7 +97,7 @@ impl Disks {
                 files.remove_directory(&folder)?;
             }
         }
-        if let Some(former) = former.filter(|_| NamedMutant::REJOIN_KEEPS_IDENTITY.is_planted()) {
+        if let Some(former) = former.filter(|_| Mutant::RejoinKeepsIdentity.is_planted()) {
             return write_identity(files, &self.data.log, &former).map_err(io::Error::other);
         }
         DataDirectory::open(host, &DirectoryOptions { node_id, ..self.data.clone() })
@@ -110,7 +107,6 @@ impl Disks {
 
     /// Fails unless a restore may use the audit directory. Returns true if it has this node's former log. A drill never
     /// takes that, because its node may be running.
-    #[doc(hidden)]
     pub fn check_audit_for_restore(&self, files: &dyn FileSystem, is_drill: bool) -> Result<bool, DirectoryError> {
         if files.list(&self.audit).is_ok_and(|all| all.iter().all(|it| STAYING.contains(&it.name()))) {
             return Ok(false);

@@ -30,12 +30,10 @@ impl Stopped {
         Ok(Self { directory, host: host.clone(), engines: engines.clone(), _lock: lock.into() })
     }
 
-    #[doc(hidden)]
     pub fn log(&self) -> Result<LogStore, LogError> {
         LogStore::open_for(Access::ReadOnly, &self.host, &*self.engines, &self.directory)
     }
 
-    #[doc(hidden)]
     pub fn state(&self) -> io::Result<StateStore> {
         let root = self.directory.state_root();
         let path = in_use(&*self.host.files, root)?;

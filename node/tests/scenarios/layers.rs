@@ -1,5 +1,5 @@
-//! The modules of `node/src` and of `node/runtime/src` depend one way. Cargo enforces the order of the crates.
-//! Tests of a module may use any other, and so may the re-exports of released paths.
+//! The modules of `alert-node`, `alert-api` and `alert-runtime` depend one way. Cargo enforces the order of the crates.
+//! Tests of a module may use any other.
 
 use std::{fs, path::Path};
 
@@ -13,8 +13,15 @@ const LAYERS: &[&[&str]] = &[
     &["maintenance", "monitor"],
     &["recovery"],
     &["cluster", "jobs", "officers", "older"],
-    &["api", "raft", "audit"],
-    &["backend", "storage"],
+    &["audit"],
+    &["transport"],
+    &["services"],
+    &["pipeline"],
+    &["outbound"],
+    &["admission"],
+    &["request"],
+    &["errors"],
+    &["backend"],
     &["net"],
     &["ops"],
     &["health"],
@@ -46,7 +53,7 @@ fn imports(code: &str) -> Vec<&str> {
 }
 
 fn check(path: &Path, module: &str, faults: &mut Vec<String>) {
-    if path.file_stem().is_some_and(|name| name == "tests" || name == "testing" || name == "released") {
+    if path.file_stem().is_some_and(|name| name == "tests" || name == "testing") {
         return;
     }
     if path.is_dir() {
@@ -64,11 +71,10 @@ fn check(path: &Path, module: &str, faults: &mut Vec<String>) {
 fn no_module_imports_its_own_or_a_higher_layer() {
     assert_eq!(imports("use crate::{ api::{a, b}, raft, }; crate::ops::c(d, e)"), ["api", "raft", "ops"]);
     let mut faults = Vec::new();
-    for entry in ["src", "runtime/src"].into_iter().flat_map(|folder| fs::read_dir(folder).unwrap()) {
+    for entry in ["src", "api/src", "runtime/src"].into_iter().flat_map(|folder| fs::read_dir(folder).unwrap()) {
         let path = entry.unwrap().path();
         let module = path.file_stem().unwrap().to_str().unwrap();
-        // `raft` only re-exports.
-        if !["lib", "raft"].contains(&module) {
+        if module != "lib" {
             check(&path, module, &mut faults);
         }
     }

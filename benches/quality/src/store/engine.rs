@@ -10,7 +10,7 @@ use alert_core::{
     search::names::NameIndex,
     state::{Cursor, View, ViewError, Write, family::Family},
 };
-use alert_node::storage::{
+use alert_storage::{
     engine::{
         Access, Change, Engine, EngineCursor, EngineError, EngineSnapshot, Engines, WriteBatch,
         rocks::{RocksEngines, RocksSettings},

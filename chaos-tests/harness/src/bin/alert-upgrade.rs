@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use alert_harness::upgrade::{Release, fixture, rolling};
 use clap::Parser;
 
-/// Upgrades a local three-node cluster from an older build to this one, one node at a time, under load. From release
-/// 0.4.0 on, it also takes the whole cluster back before it finalises the upgrade.
+/// Upgrades a local three-node cluster from an older build to this one, one node at a time, under load. It also
+/// takes the whole cluster back before it finalises the upgrade.
 #[derive(Parser)]
 #[command(name = "alert-upgrade", version)]
 struct Arguments {

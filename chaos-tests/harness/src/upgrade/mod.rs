@@ -1,7 +1,7 @@
 //! Upgrades from a released build.
 //!
 //! * [`rolling`]: `make upgrade-test`
-//! * `reversal`: its scenario from release 0.4.0 on, which also takes the whole cluster back
+//! * `reversal`: its scenario, which also takes the whole cluster back
 //! * [`fixture`]: data that a release wrote, and the check that a later build finds all of it
 //! * [`exchange`]: the part of that data that needs a partner state
 //! * `access`: the part that needs an officer policy and a second node

@@ -1,6 +1,6 @@
 //! Upgrades a three-node cluster one node at a time, under reads and writes, as `docs/upgrading.md` describes.
 
-use std::{process::Command, time::Duration};
+use std::time::Duration;
 
 use alert_client::pb;
 use alert_synth::known;
@@ -16,9 +16,6 @@ pub(super) const LIMIT: Duration = Duration::from_secs(120);
 const CALL_EVERY: Duration = Duration::from_millis(25);
 /// Calls of each kind between two steps.
 const CALLS: usize = 80;
-const MISTYPED_SOURCE: [&str; 3] = ["audit", "who-saw", "ABRAOD:17"];
-/// The versions that releases before 0.4.0 report. They have older storage layouts, so their upgrade is not reversible.
-const IRREVERSIBLE: [&str; 2] = [" 0.1.0", " 0.3.0"];
 /// A well-formed id that no alert has.
 const UNKNOWN_ALERT: &str = "01890000-0000-7000-8000-000000000000";
 
@@ -26,72 +23,10 @@ const UNKNOWN_ALERT: &str = "01890000-0000-7000-8000-000000000000";
 ///
 /// # Errors
 /// A call failed, a write was lost, the nodes' states differ, the old `alertctl` does not work, or the cluster cannot
-/// go back to a release from 0.4.0 on.
+/// go back.
 pub async fn run(old: &Release) -> anyhow::Result<()> {
     let new = Release::in_directory(&Binaries::find()?.alertd.with_file_name("."))?;
-    let version = succeed(Command::new(old.program("alertctl")).arg("--version").output()?)?;
-    if IRREVERSIBLE.iter().any(|it| version.contains(it)) {
-        run_irreversible(old, &new, &version).await
-    } else {
-        reversal::run(old, &new).await
-    }
-}
-
-/// The first start converts a node's data, so one member goes back by being replaced. `version` is the old build's.
-async fn run_irreversible(old: &Release, new: &Release, version: &str) -> anyhow::Result<()> {
-    let cluster = old.start(LocalCluster::builder().nodes(3)).await?;
-    let van = create_van(&cluster).await?;
-    let load = Load::start(&cluster, "upgrade")?;
-    let operator = cluster.client("operator")?;
-    println!("Three nodes of the old build are running.");
-
-    let switch = async |node: &NodeProcess| {
-        load.more().await?;
-        node.terminate(LIMIT).await?;
-        start_as(new, old, &cluster, node, &van).await
-    };
-    let (first, previous) = (cluster.node(1)?, old.program("alertd"));
-    // Releases 0.1.0 and 0.2.0 both report this version.
-    let is_before_0_3_0 = version.contains(" 0.1.0");
-    let [when_old, when_mixed] = if !is_before_0_3_0 {
-        [(1, "not a live source"); 2]
-    } else if old.alertctl(&cluster, "auditor", &MISTYPED_SOURCE).await?.status.success() {
-        [(0, "cannot be checked"), (1, "not a live source")]
-    } else {
-        // Nodes of release 0.1.0 have no live sources, and refuse every SOURCE:ID.
-        [(1, "not a hyphenated UUID"), (5, "MISSING")]
-    };
-    mistyped_source_gives(new, &cluster, when_old).await?;
-    switch(&first).await?;
-    mistyped_source_gives(new, &cluster, when_mixed).await?;
-    let before = operator.admin().at(first.client_address()?).versions().await?;
-    let has_new_features = before.feature_version < before.feature_version_supported;
-    ensure!(!has_new_features || operator.admin().finalise_upgrade().await.is_err(), "finalised beside an old node");
-    first.terminate(LIMIT).await?;
-    first.set_program(&previous);
-    first.start()?;
-    ensure!(!first.wait_ended(LIMIT).await?.success(), "the old build started on upgraded data");
-    println!("The old build refuses the upgraded data: {}", first.log_tail(1).trim());
-    cluster.remove(first.id()).await?;
-    let replacement = cluster.write_node()?;
-    old.restrict_config(&replacement)?;
-    replacement.start()?;
-    replacement.wait_live().await?;
-    cluster.join(&replacement).await?;
-    replacement.wait_ready().await?;
-    println!("Node 1 was upgraded, led the cluster, and was replaced by a node of the old build.");
-
-    for node in cluster.nodes().into_iter().skip(1) {
-        switch(&node).await?;
-        println!("Node {} runs the new build, and the old alertctl works against it.", node.id());
-        // Without node 3, a majority needs node 2, which is upgraded first, and node 4, which is upgraded last.
-        kill_leader(&cluster, &load).await?;
-    }
-    let finalised = operator.admin().finalise_upgrade().await?;
-    ensure!(finalised.previous_feature_version == before.feature_version, "the feature version was not held");
-    println!("The upgrade is finalised at feature version {}.", finalised.feature_version);
-    load.more().await?;
-    load.finish(&cluster, &mut Vec::new()).await
+    reversal::run(old, &new).await
 }
 
 /// Streams of writes and searches, none of which may fail.
@@ -189,17 +124,6 @@ async fn transfer_between_all(cluster: &LocalCluster) -> anyhow::Result<()> {
             ensure!(done.leader_id == to && is_next_term, "the transfer to node {to} ended with {done:?}");
         }
     }
-    Ok(())
-}
-
-async fn mistyped_source_gives(
-    build: &Release,
-    cluster: &LocalCluster,
-    (code, message): (i32, &str),
-) -> anyhow::Result<()> {
-    let output = build.alertctl(cluster, "auditor", &MISTYPED_SOURCE).await?;
-    let is_expected = output.status.code() == Some(code) && String::from_utf8_lossy(&output.stderr).contains(message);
-    ensure!(is_expected, "who-saw should exit with {code} and say '{message}': {output:?}");
     Ok(())
 }
 

@@ -170,20 +170,3 @@ async fn a_removed_machine_waits_for_an_operator_and_a_missing_mount_is_no_lost_
         desk.run("operator", &["cluster", "replace", "node3", &new.config().unwrap().raft_address(), "--yes"]);
     assert!(replaced.talk.contains("node4 has replaced node3"), "{replaced:?}");
 }
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_member_that_cannot_be_barred_is_not_replaced() {
-    let cluster = three().write().unwrap();
-    for node in cluster.nodes() {
-        node.set_environment("ALERTD_FIRST_FEATURE_VERSION", "0");
-        start(&cluster, &node);
-    }
-    until_members(&cluster, "voter 1, voter 2, voter 3").await;
-    let (old, new) = (cluster.node(1).unwrap(), cluster.write_node().unwrap());
-    old.terminate(LIMIT).await.unwrap();
-    let listen = old.config().unwrap().listen;
-    new.configure(|config| config.listen = listen).unwrap();
-    let address = crate::membership::started(&new).await;
-    Desk::new(&cluster).refused("operator", &["cluster", "replace", "1", &address, "--yes"], 1, "finish the upgrade");
-    assert_eq!(Vec::from_iter(cluster.status(2).await.unwrap().members.iter().map(|it| it.node_id)), [1, 2, 3]);
-}

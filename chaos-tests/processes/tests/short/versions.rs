@@ -17,7 +17,8 @@ async fn the_feature_version_is_held_until_an_operator_finalises_it_with_every_m
     holder.set_environment("ALERTD_FIRST_FEATURE_VERSION", "0");
     cluster.start_all().unwrap();
     form_when_serving(&cluster).await;
-    // A later leader raises nothing either.
+    holder.wait_for_log("enabled the lowest supported feature version").await.unwrap();
+    // Only the floor is enabled without an operator, also by a later leader.
     cluster.client("operator").unwrap().admin().transfer_leader(2).await.unwrap();
 
     let desk = Desk::new(&cluster);
@@ -29,7 +30,7 @@ async fn the_feature_version_is_held_until_an_operator_finalises_it_with_every_m
     assert!(!in_git || commit != "unknown");
     let metric = format!("alertstore_build_info{{version=\"{version}\",commit=\"{commit}\"}} 1");
     assert!(holder.ops("/metrics").await.unwrap().body.contains(&metric));
-    desk.run("operator", &["status"]).shows(&[version, commit, &format!("0 of {COMMAND_LEVEL}, held")]);
+    desk.run("operator", &["status"]).shows(&[version, commit, &format!("5 of {COMMAND_LEVEL}, held")]);
     crate::probes::until_readyz(&holder, 200, "run 'alertctl cluster finalise-upgrade'").await;
 
     let finalise = ["cluster", "finalise-upgrade", "--yes"];
@@ -38,6 +39,6 @@ async fn the_feature_version_is_held_until_an_operator_finalises_it_with_every_m
     desk.refused("operator", &finalise, 1, "node3 is unreachable");
     absent.start().unwrap();
     absent.wait_ready().await.unwrap();
-    desk.done("operator", Form::Table, &finalise).shows(&[&format!("is {COMMAND_LEVEL}; it was 0")]);
+    desk.done("operator", Form::Table, &finalise).shows(&[&format!("is {COMMAND_LEVEL}; it was 5")]);
     desk.done("operator", Form::Table, &finalise).shows(&["nothing changed"]);
 }

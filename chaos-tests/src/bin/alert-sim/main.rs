@@ -17,9 +17,9 @@ use alert_chaos::{
     sim::{Run, run},
     validate::Verdict,
 };
-use clap::{Parser, Subcommand};
-
+use alert_core::mutants::Mutant;
 use batch::{replay_command, report, run_seeds, simulate};
+use clap::{Parser, Subcommand};
 use entropy::seeded;
 use outcome::{Outcome, hash_of};
 
@@ -135,7 +135,8 @@ fn here(seed: u64, plant: Option<&str>) -> Run {
     let plant = plant.map(ToOwned::to_owned);
     seeded(seed, move |ended| {
         if let Some(name) = plant {
-            alert_core::mutants::plant(&name);
+            let mutant = Mutant::ALL.iter().find(|it| it.name() == name);
+            Mutant::plant(Some(*mutant.unwrap_or_else(|| panic!("this program has no mutant '{name}'"))));
         }
         run(seed, ended);
     })

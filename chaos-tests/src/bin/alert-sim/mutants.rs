@@ -1,13 +1,16 @@
 //! Tests the checkers: enables each mutant and counts the seeds until it is caught.
 
 use std::{
-    sync::Mutex,
-    sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed},
+    sync::{
+        Mutex,
+        atomic::{AtomicBool, AtomicU64, Ordering::Relaxed},
+    },
     thread,
     time::Instant,
 };
 
 use alert_chaos::validate::Verdict;
+use alert_core::mutants::Mutant;
 
 use crate::batch::simulate;
 
@@ -35,10 +38,9 @@ pub fn run_all(first: u64, seeds: u64, jobs: usize, chosen: &[&str]) -> Verdict 
 
 /// The verb of the command line.
 pub fn run(first: u64, seeds: u64, jobs: usize, only: &[String]) -> Verdict {
-    let chosen: Vec<&str> = alert_core::mutants::names()
-        .filter(|(mutant, was_real)| if only.is_empty() { !was_real } else { only.iter().any(|name| name == mutant) })
-        .map(|(mutant, _)| mutant)
-        .collect();
+    let is_chosen =
+        |it: &&Mutant| if only.is_empty() { !it.was_real() } else { only.iter().any(|name| name == it.name()) };
+    let chosen = Vec::from_iter(Mutant::ALL.iter().filter(is_chosen).map(|it| it.name()));
     run_all(first, seeds, jobs, &chosen)
 }
 

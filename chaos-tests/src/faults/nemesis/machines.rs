@@ -2,7 +2,7 @@
 
 use std::sync::atomic::Ordering::Relaxed;
 
-use alert_node::raft::transport::clocks::SAMPLE_AGE_MAX;
+use alert_raft::transport::clocks::SAMPLE_AGE_MAX;
 use rand::Rng;
 
 use super::{

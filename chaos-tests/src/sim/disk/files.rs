@@ -5,7 +5,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use alert_node::seam::{AppendFile, FileInfo, FileSystem};
+use alert_runtime::seam::{AppendFile, FileInfo, FileSystem};
 
 use super::{
     SimDisk,

@@ -5,8 +5,8 @@ use std::{
     sync::Arc,
 };
 
-use alert_node::seam::FileSystem;
-use alert_node::storage::engine::{
+use alert_runtime::seam::FileSystem;
+use alert_storage::engine::{
     Access, EngineSpec, Engines, FamilySpec, Recovery, Tuning, WriteBatch, conformance, memory::MemoryEngines,
 };
 

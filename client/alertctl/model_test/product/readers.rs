@@ -4,10 +4,8 @@ use std::collections::BTreeMap;
 
 use alert_core::{
     alert::{Caller, Role},
-    pb::{
-        self, alert_service_server::AlertService, feed_event::Change, feed_service_server::FeedService,
-        search_service_server::SearchService, watch_response::Item,
-    },
+    pb,
+    pb::{feed_event::Change, watch_response::Item},
 };
 use alert_test_support::requests::{code, context};
 use futures::StreamExt;
@@ -56,7 +54,7 @@ impl Station {
     pub async fn search(&self, node: &Node, query: Query) -> Result<Answer, Status> {
         let message =
             pb::SearchRequest { context: self.context.clone(), ..pb::SearchRequest::new(records::query(query)) };
-        let sources = node.api.search(request(self.caller.clone(), message)).await?.into_inner().sources;
+        let sources = node.api.call(request(self.caller.clone(), message)).await?.into_inner().sources;
         let gap = sources.iter().find(|it| it.status() != pb::SourceStatus::Complete);
         let gap = gap.map(|it| format!("{}: {}", it.source, it.reason));
         Ok(Answer { gap, ids: sources.into_iter().flat_map(|it| it.candidates).map(|it| it.alert_id).collect() })
@@ -68,7 +66,7 @@ impl Station {
             return self.export(node).await;
         }
         let message = pb::WatchRequest { context: self.context.clone(), cursor: self.cursor.clone(), filter: None };
-        let mut stream = node.api.watch(request(self.caller.clone(), message)).await?.into_inner();
+        let mut stream = node.api.call(request(self.caller.clone(), message)).await?.into_inner();
         // The changes of one step fit into one message.
         match stream.next().await.transpose()?.and_then(|it| it.item) {
             Some(Item::Events(pb::FeedEvents { events })) => {
@@ -88,7 +86,7 @@ impl Station {
 
     async fn export(&mut self, node: &Node) -> Result<(), Status> {
         let message = pb::ExportRequest { context: self.context.clone(), ..Default::default() };
-        let mut stream = node.api.export(request(self.caller.clone(), message)).await?.into_inner();
+        let mut stream = node.api.call(request(self.caller.clone(), message)).await?.into_inner();
         self.copy.clear();
         while let Some(page) = stream.next().await.transpose()? {
             page.records.into_iter().for_each(|record| self.put(record));

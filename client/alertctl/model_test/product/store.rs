@@ -96,18 +96,6 @@ impl Store for MemoryStore {
         })))
     }
 
-    fn has_groups(&self) -> bool {
-        true
-    }
-
-    fn has_runs(&self) -> bool {
-        true
-    }
-
-    fn has_outbox(&self) -> bool {
-        true
-    }
-
     fn leadership(&self) -> watch::Receiver<Leadership> {
         self.leadership.subscribe()
     }

@@ -15,7 +15,6 @@ pub(super) mod connections;
 mod fair_queue;
 mod multiplexed;
 mod quota;
-pub(super) mod request_memory;
 mod share;
 
 use std::time::Duration;

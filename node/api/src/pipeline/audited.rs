@@ -5,11 +5,12 @@ use std::time::Duration;
 use alert_core::{
     alert::AlertId,
     audit::{PROPOSED, change_receipt},
-    mutants::NamedMutant,
+    mutants::Mutant,
     pb,
     state::{
         command::{Command, Proposal},
-        family::{self, Family},
+        family,
+        family::Family,
     },
 };
 use alert_runtime::{
@@ -20,9 +21,8 @@ use prost::Message;
 
 use super::write::changed;
 use crate::{
-    Api,
     errors::ApiResult,
-    request::{call::Call, operations},
+    pipeline::{api::Api, call::Call},
 };
 
 /// How long an administrative action waits for its record. Some actions must also work without a quorum.
@@ -37,16 +37,14 @@ pub struct Carried {
 }
 
 impl Api {
-    /// Adds the call's record to `command`. Before feature version 3, it makes an intent durable instead.
+    /// Adds the call's record to `command`.
     pub(super) async fn with_record(&self, call: &Call, command: Command) -> ApiResult<Command> {
         // No caller sees a chunk before its attachment is sealed.
         if matches!(command, Command::PutAttachmentChunk { .. }) {
             return Ok(command);
         }
         let entry = |named| self.audit_entry(call, named, 0, tonic::Code::Ok);
-        if call.carried.get().is_none()
-            && (!self.store().has_outbox() || NamedMutant::AUDIT_NOT_REPLICATED.is_planted())
-        {
+        if call.carried.get().is_none() && Mutant::AuditNotReplicated.is_planted() {
             let _stage = call.trace.stage("audit");
             let named = Vec::from_iter(alert_of(&command).map(|id| changed(id, 0)));
             Box::pin(call.intent.get_or_try_init(|| self.audit_sink().record_intent(entry(named)))).await?;
@@ -67,7 +65,7 @@ impl Api {
             Carried { receipt: is_whole.then(|| Receipt(change_receipt(at_ms, &record))), record }
         });
         let run = call.run.or(matches!(command.kind(), Command::Import { .. }).then_some(call.context.search_id));
-        let command = match run.filter(|_| command.can_join_run() && self.store().has_runs()) {
+        let command = match run.filter(|_| command.can_join_run()) {
             Some(run) => Command::InRun { run, command: Box::new(command) },
             None => command,
         };
@@ -100,20 +98,8 @@ impl Api {
     /// Proposes the record of an administrative action that changes replicated state. A membership entry cannot carry a
     /// record. But this entry precedes it in the log, so the action cannot commit without it.
     pub(crate) async fn announce(&self, call: &Call) -> ApiResult<()> {
-        use operations::{ACCEPT_LOSS, ADD_LEARNER, DEMOTE, FINALISE_UPGRADE, JOIN, PROMOTE, REMOVE_NODE, SET_TIME};
         let leads = matches!(*self.store().leadership().borrow(), Leadership::Me { .. });
-        if !leads
-            || !call.operation.is_one_of(&[
-                &JOIN,
-                &ADD_LEARNER,
-                &PROMOTE,
-                &DEMOTE,
-                &REMOVE_NODE,
-                &SET_TIME,
-                &ACCEPT_LOSS,
-                &FINALISE_UPGRADE,
-            ])
-        {
+        if !leads || !call.operation.announced {
             return Ok(());
         }
         let (node, entry) = (self.store().node(), self.audit_entry(call, Vec::new(), 0, tonic::Code::Ok));
@@ -122,7 +108,7 @@ impl Api {
         let command = Command::Audited { node_id: node.node_id, record, command: Box::new(Command::Tick) };
         let proposal = Proposal { caller: None, request: None, rules_revision: 0, command };
         let deadline = call.deadline.min(Deadline::now() + ANNOUNCE_TIMEOUT);
-        if !(self.store().has_outbox() && matches!(self.store().propose(proposal, deadline).await, Ok(Ok(_)))) {
+        if !matches!(self.store().propose(proposal, deadline).await, Ok(Ok(_))) {
             call.intent.get_or_try_init(|| self.audit_sink().record_intent(entry)).await?;
         }
         Ok(())

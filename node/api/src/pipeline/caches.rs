@@ -8,7 +8,7 @@ use std::{
 use alert_core::{
     alert::{Label, LabelId, RuleSet, Sight, Viewer},
     search::LabelSource,
-    state::{Meta, Origin, RuleCache, View, ViewError, read_label},
+    state::{FLOOR_LEVEL, Meta, Origin, RuleCache, View, ViewError, read_command_level, read_label},
 };
 use parking_lot::{Mutex, RwLock};
 
@@ -16,7 +16,7 @@ use super::{
     sights::{Sights, When},
     viewers::Viewers,
 };
-use crate::errors::{ApiError, ApiResult};
+use crate::errors::{ApiError, ApiResult, ErrorCode};
 
 /// Rules by the revision at which they last changed; labels by number.
 #[derive(Default)]
@@ -38,9 +38,14 @@ struct Origins {
 }
 
 impl Caches {
-    /// The rules in force in `view`.
+    /// The rules in force in `view`. Every call about alerts needs them, so none is served below the floor.
     pub fn rules(&self, view: &dyn View, meta: &Meta) -> ApiResult<Arc<RuleSet>> {
-        self.rules.lock().get(view, meta)?.ok_or_else(ApiError::not_founded)
+        let rules = self.rules.lock().get(view, meta)?.ok_or_else(ApiError::not_founded)?;
+        if read_command_level(view)? < FLOOR_LEVEL {
+            let message = format!("the leader has not yet enabled feature version {FLOOR_LEVEL}; retry shortly");
+            return Err(ApiError::new(ErrorCode::NodeNotReady, message));
+        }
+        Ok(rules)
     }
 
     /// Every origin that an alert has ever had in `view`, and perhaps some of a newer state.

@@ -4,6 +4,8 @@
 use std::{collections::BTreeMap, mem};
 
 use alert_core::{
+    alert::Role,
+    operations::{Declared, Kind, Operation},
     pb,
     state::{
         ClusterQuota, DAY_MS,
@@ -17,18 +19,12 @@ use alert_runtime::{
 use futures::{FutureExt, future::Shared};
 use parking_lot::Mutex;
 
-use super::{
-    read::Reading,
-    unary::{Api, Operate},
-};
+use super::{api::Api, read::Reading, unary::Operate};
 use crate::{
     admission::{exceeded, until_midnight},
     errors::{ApiError, ApiResult, ErrorCode},
-    request::{
-        call::Call,
-        context::PublicRequest,
-        operations::{GET_ATTACHMENT, Operation, RESERVE_QUOTA},
-    },
+    pipeline::call::Call,
+    request::public::public_request,
 };
 
 /// A reservation in flight. It yields the calls granted, or `None` if it failed.
@@ -53,13 +49,13 @@ impl Api {
         // The attachments that a partner's store copies belong to its export.
         let is_copy = || {
             call.context.message.relayed
-                && call.operation.is_one_of(&[&GET_ATTACHMENT])
+                && call.operation.is::<pb::GetAttachmentRequest>()
                 && reading.rules.allows_bulk_copy(call.caller())
         };
         if let Some(agreement) = reading.agreement.as_deref()
             && call.counts_as > 0
             && !is_copy()
-            && !call.operation.outlives_agreement()
+            && !call.operation.outlives_agreement
             && call.begin_count()
         {
             self.admission().count_agreement(agreement, call.counts_as, self.quota_time(call))?;
@@ -110,14 +106,15 @@ impl Api {
         let (api, id, peer, officer) = (self.clone(), id.to_owned(), call.peer.clone(), call.officer.clone());
         let mut request = ReserveQuota { context: Some(call.context.message.clone()), calls };
         let task = tokio::spawn(async move {
-            let granted = match Call::enter(&RESERVE_QUOTA, peer, Deadline::now() + CALL_DEADLINE_DEFAULT, &mut request)
-            {
-                Ok(mut call) => {
-                    call.officer = officer;
-                    api.through_leader(&call, &request).await.ok()
-                }
-                Err(_) => None,
-            };
+            let granted =
+                match Call::enter(ReserveQuota::OPERATION, peer, Deadline::now() + CALL_DEADLINE_DEFAULT, &mut request)
+                {
+                    Ok(mut call) => {
+                        call.officer = officer;
+                        api.through_leader(&call, &request).await.ok()
+                    }
+                    Err(_) => None,
+                };
             if let Some(block) = api.reservations().0.lock().get_mut(&id) {
                 block.calls += granted.filter(|_| block.day == day).unwrap_or(0);
                 block.refill = None;
@@ -130,27 +127,22 @@ impl Api {
 
 /// A node's request to the leader. No port for callers serves it.
 #[derive(Clone, prost::Message)]
-pub(super) struct ReserveQuota {
+pub(crate) struct ReserveQuota {
     #[prost(message, optional, tag = "1")]
     context: Option<pb::CallContext>,
     #[prost(uint64, tag = "2")]
     calls: u64,
 }
 
-impl PublicRequest for ReserveQuota {
-    fn take_context(&mut self) -> Option<pb::CallContext> {
-        self.context.take()
-    }
+public_request!(ReserveQuota);
 
-    fn set_context(&mut self, context: pb::CallContext) {
-        self.context = Some(context);
-    }
+impl Declared for ReserveQuota {
+    const OPERATION: &'static Operation =
+        &Operation::new("ReserveQuota", "reserve-quota", Kind::KeyedWrite, &[Role::Partner]);
+    type Reply = u64;
 }
 
 impl Operate for ReserveQuota {
-    const OPERATION: &'static Operation = &RESERVE_QUOTA;
-    type Reply = u64;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<u64> {
         // It is no request of the partner's, so it gets no audit record.
         call.begin_audit();

@@ -6,10 +6,10 @@ use alert_core::state::{
     done_before,
 };
 
-use super::unary::Api;
+use super::api::Api;
 use crate::{
     errors::{ApiError, ApiResult, ErrorCode},
-    request::call::Call,
+    pipeline::call::Call,
 };
 
 /// True for the commands that are refused while a disk is nearly full.

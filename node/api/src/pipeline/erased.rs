@@ -2,19 +2,21 @@
 
 use std::any::Any;
 
-use alert_core::pb::CallContext;
-use alert_runtime::backend::BoxFuture;
+use alert_core::{operations::Operation, pb::CallContext};
+use alert_proto::Parts;
+use alert_runtime::{backend::BoxFuture, limits::MESSAGE_BYTES_MAX};
 use bytes::Bytes;
 use prost::{DecodeError, Message};
+use tonic::Status;
 
-use super::unary::{Api, Operate};
+use super::{
+    api::Api,
+    unary::{Expiring, Operate, Origin},
+};
 use crate::{
     errors::ApiResult,
-    request::{
-        call::Call,
-        context::{Encode, PublicRequest},
-        operations::Operation,
-    },
+    pipeline::call::Call,
+    request::public::{Encode, PublicRequest},
 };
 
 /// The reply of any operation.
@@ -57,4 +59,38 @@ impl<M: Operate> AnyOperate for M {
 /// Gives the reply to a request of type `M` its type back.
 pub fn reply_of<M: Operate>(reply: AnyReply) -> M::Reply {
     *(reply as Box<dyn Any>).downcast().expect("a reply has the type that its request names")
+}
+
+pub type Decoded = Result<Box<dyn AnyOperate>, Status>;
+
+/// A unary operation whose messages arrive and leave encoded.
+pub struct Unary {
+    pub operation: &'static Operation,
+    pub decode: fn(Bytes) -> Decoded,
+    pub encode: fn(AnyReply) -> Vec<u8>,
+}
+
+impl Unary {
+    pub const fn of<M: Operate + Parts + Message + Default>() -> Self {
+        Self {
+            operation: M::OPERATION,
+            decode: |request| Ok(Box::new(alert_proto::decode::<M>(request)?)),
+            encode: |reply| alert_proto::encode(reply_of::<M>(reply)),
+        }
+    }
+
+    /// Answers a request and encodes the response.
+    pub async fn answer(&self, api: &Api, origin: Box<Origin>, request: Decoded) -> Result<Expiring<Bytes>, Status> {
+        let response = api.unary_from(*origin, request?).await?.map(|reply| Bytes::from((self.encode)(reply)));
+        check_response_size(&response.value).map(|()| response)
+    }
+}
+
+pub fn check_response_size(response: &[u8]) -> Result<(), Status> {
+    let bytes = response.len();
+    if bytes > MESSAGE_BYTES_MAX {
+        let message = format!("the response has {bytes} bytes; at most {MESSAGE_BYTES_MAX} are allowed");
+        return Err(Status::out_of_range(message));
+    }
+    Ok(())
 }

@@ -9,16 +9,14 @@ use std::{
     },
 };
 
+use alert_core::operations::Operation;
 use alert_runtime::backend::{AuditEntry, AuditError, BoxFuture, Deadline, Level, ReadError, ReadHandle, Receipt};
 use futures::{FutureExt, future::Shared};
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
 
-use super::{read::Reading, unary::Api};
-use crate::{
-    errors::ApiResult,
-    request::{call::Call, operations::Operation},
-};
+use super::{api::Api, read::Reading};
+use crate::{errors::ApiResult, pipeline::call::Call};
 
 /// The session token of a shared snapshot, sealed on first use.
 ///

@@ -7,6 +7,7 @@ use alert_core::{
         Label, ReceivedState, Role, RuleSet, Sight, SourceRecord,
         time::{from_ms, iso_text},
     },
+    operations::Operation,
     pb::{
         self,
         SourceStatus::{Stale, Unavailable},
@@ -16,14 +17,34 @@ use alert_core::{
 use alert_proto::Gap;
 
 use super::{
+    api::Api,
     extent::{Extent, Interest, Outline, Sources},
     read::Reading,
-    unary::Api,
 };
-use crate::{
-    errors::{ApiError, ApiResult, ErrorCode},
-    request::operations::GapScope,
-};
+use crate::errors::{ApiError, ApiResult, ErrorCode};
+
+/// The gaps that a call reports.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum GapScope {
+    None,
+    /// Those of the store as a whole.
+    Store,
+    /// Also those of single sources.
+    All,
+}
+
+impl GapScope {
+    /// A read that a bureau or a partner may make reports all gaps, unless its row says otherwise.
+    pub(crate) fn of(operation: &Operation) -> Self {
+        if !operation.is_read() || operation.outlives_agreement || operation.no_gaps {
+            Self::None
+        } else if operation.store_gaps || !operation.roles.iter().any(|it| matches!(it, Role::Bureau | Role::Partner)) {
+            Self::Store
+        } else {
+            Self::All
+        }
+    }
+}
 
 /// A gap in the replicated state. Every node finds the same ones.
 #[derive(Clone)]

@@ -1,17 +1,24 @@
 //! The steps that all services share: unary and streaming calls, reads, writes, redaction and forwarding.
 
+pub(super) mod access;
+pub(super) mod admin;
+pub(super) mod api;
 pub(super) mod audited;
 pub(super) mod caches;
-mod cluster_quota;
+pub(super) mod call;
+pub(super) mod cluster_quota;
 mod disk_space;
 pub(super) mod erased;
 pub(crate) mod extent;
-pub(super) mod forward;
 pub(super) mod frame;
 mod gaps;
-mod officer_names;
+pub(super) mod gathering;
+pub(super) mod group;
+pub(super) mod officer;
+pub(super) mod officer_names;
 mod older;
 pub(super) mod read;
+pub(super) mod receipts;
 pub(super) mod redact;
 mod refusals;
 mod sights;

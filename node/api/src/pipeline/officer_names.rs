@@ -4,6 +4,7 @@
 use std::collections::HashSet;
 
 use alert_core::{
+    operations::{CALLERS, Declared, Kind, Operation},
     pb,
     state::{
         DAY_MS,
@@ -17,15 +18,8 @@ use alert_runtime::{
 };
 use parking_lot::Mutex;
 
-use super::unary::{Api, Operate};
-use crate::{
-    errors::ApiResult,
-    request::{
-        call::Call,
-        context::PublicRequest,
-        operations::{NAME_OFFICER, Operation},
-    },
-};
+use super::{api::Api, unary::Operate};
+use crate::{errors::ApiResult, pipeline::call::Call, request::public::public_request};
 
 const REMEMBERED_MAX: usize = 100_000;
 
@@ -36,8 +30,7 @@ pub(super) struct OfficerNames(Mutex<HashSet<blake3::Hash>>);
 impl Api {
     /// If it fails, the officer's next call tries again.
     pub(crate) fn note_officer_name(&self, call: &Call, name: String) {
-        // Groups have the same feature version as names.
-        if name.is_empty() || !self.store().has_groups() {
+        if name.is_empty() {
             return;
         }
         let (peer, officer, context) = (call.peer.clone(), call.officer.clone(), &call.context.message);
@@ -56,7 +49,8 @@ impl Api {
         tokio::spawn(async move {
             let store = async {
                 let mut call =
-                    Call::enter(&NAME_OFFICER, peer, Deadline::now() + CALL_DEADLINE_DEFAULT, &mut request).ok()?;
+                    Call::enter(NameOfficer::OPERATION, peer, Deadline::now() + CALL_DEADLINE_DEFAULT, &mut request)
+                        .ok()?;
                 call.officer = officer;
                 let view = api.store().read(Level::Local, call.deadline).await.ok()?.view;
                 let stored = read_officer_name(&*view, &call.officer.verified_by, &call.context.message.officer_ref);
@@ -75,27 +69,21 @@ impl Api {
 
 /// A node's request to the leader. No port for callers serves it.
 #[derive(Clone, prost::Message)]
-pub(super) struct NameOfficer {
+pub(crate) struct NameOfficer {
     #[prost(message, optional, tag = "1")]
     context: Option<pb::CallContext>,
     #[prost(string, tag = "2")]
     name: String,
 }
 
-impl PublicRequest for NameOfficer {
-    fn take_context(&mut self) -> Option<pb::CallContext> {
-        self.context.take()
-    }
+public_request!(NameOfficer);
 
-    fn set_context(&mut self, context: pb::CallContext) {
-        self.context = Some(context);
-    }
+impl Declared for NameOfficer {
+    const OPERATION: &'static Operation = &Operation::new("NameOfficer", "name-officer", Kind::KeyedWrite, CALLERS);
+    type Reply = ();
 }
 
 impl Operate for NameOfficer {
-    const OPERATION: &'static Operation = &NAME_OFFICER;
-    type Reply = ();
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<()> {
         // It is no request of the officer's, so it gets no audit record.
         call.begin_audit();

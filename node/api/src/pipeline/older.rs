@@ -10,10 +10,10 @@ use alert_runtime::{
 };
 use tokio::time::timeout;
 
-use super::{read::Reading, unary::Api};
+use super::{api::Api, read::Reading};
 use crate::{
     errors::{ApiError, ApiResult, ErrorCode},
-    request::call::Call,
+    pipeline::call::Call,
 };
 
 /// How long a search waits for a fresh state if it could have an older one.

@@ -5,9 +5,10 @@ use std::{pin::pin, sync::Arc, task::Poll, time::Duration};
 use alert_core::{
     alert::{Agreement, Gate, Moment, Role, RuleSet, Viewer, canonicalise, rules::lists, time::iso_text},
     mutants::Mutant,
+    operations::Kind,
     pb,
     search::Normaliser,
-    state::normaliser_in_force,
+    state::{normaliser_in_force, read_command_level},
 };
 use alert_proto::{Gap, reflect::Reflect};
 use alert_runtime::{
@@ -20,15 +21,12 @@ use alert_runtime::{
 };
 use futures::FutureExt;
 
-use super::{frame::SharedToken, gaps::StateGap, redact::known, sights::Sights, terms, unary::Api, viewers::Rights};
+use super::{api::Api, frame::SharedToken, gaps::StateGap, redact::known, sights::Sights, terms, viewers::Rights};
 use crate::{
     admission::Class,
     errors::{ApiError, ApiResult, ErrorCode, duration},
-    request::{
-        call::Call,
-        operations::{DefaultLevel, GapScope, Kind, SEARCH, SEARCH_BATCH},
-    },
-    tokens::TokenKind,
+    pipeline::{call::Call, gaps::GapScope},
+    request::tokens::TokenKind,
 };
 
 /// A state to answer from, and who looks at it.
@@ -64,6 +62,15 @@ pub struct Reading {
 }
 
 impl Reading {
+    /// Rejects a call that needs a feature version above the one that the cluster holds.
+    pub(crate) fn require_level(&self, level: u32) -> ApiResult<()> {
+        if read_command_level(&*self.handle.view)? >= level {
+            return Ok(());
+        }
+        let message = format!("this call needs feature version {level}; run 'alertctl cluster finalise-upgrade' first");
+        Err(ApiError::new(ErrorCode::Unimplemented, message))
+    }
+
     /// The time at which the age of a source is judged. An older state says nothing of later syncs.
     pub(super) fn sources_at_ms(&self) -> u64 {
         if self.older.is_some() { self.as_of_ms } else { self.now_ms }
@@ -94,7 +101,6 @@ struct Asked {
 
 impl Api {
     /// Waits for the read level, then finds out who looks.
-    #[doc(hidden)]
     pub async fn reading(&self, call: &Call, options: Option<&pb::ReadOptions>) -> ApiResult<Reading> {
         let asked = self.level(call, options)?;
         self.reading_or_old(call, asked.level, asked).await
@@ -127,7 +133,6 @@ impl Api {
 
     /// The same at a level that is given. Whatever the level, the state is proven young: for all but national callers who
     /// ask for the local one.
-    #[doc(hidden)]
     pub async fn reading_at(&self, call: &Call, level: Level) -> ApiResult<Reading> {
         let level = match level {
             Level::Bounded(bound) => Level::Bounded(bound.min(SERVED_STALENESS_MAX)),
@@ -202,7 +207,7 @@ impl Api {
             .map_err(|_| ApiError::field("read.level", "OUT_OF_RANGE", "unknown read level"))?;
         let level = match asked {
             pb::ReadLevel::Unspecified => match call.operation.kind {
-                Kind::Read(DefaultLevel::Bounded) => Level::Bounded(self.options().bounded_default),
+                Kind::BoundedRead => Level::Bounded(self.options().bounded_default),
                 _ => Level::Linearizable,
             },
             pb::ReadLevel::Linearizable => Level::Linearizable,
@@ -264,11 +269,11 @@ impl Api {
         let Rights { mut viewer, sights, agreement, has_cluster_quota, gates } =
             self.caches().viewers.rights(call, self.store().cluster().epoch, &handle, &rules, purpose)?;
         if let Some(stored) = agreement.as_deref()
-            && !call.operation.outlives_agreement()
+            && !call.operation.outlives_agreement
         {
             terms::check_in_force(stored, viewer.agreement(), purpose, [meta.time_ms, now_ms])?;
         }
-        if call.operation.is_bulk() && !rules.allows_bulk_copy(call.caller()) {
+        if call.operation.bulk && !rules.allows_bulk_copy(call.caller()) {
             viewer = Arc::new(terms::without_bulk_right(call, &handle, &viewer, agreement.as_deref())?);
         }
         if let Some(scope) = call.scope.get() {
@@ -298,7 +303,7 @@ impl Api {
             gaps: Vec::new(),
             token: None,
         };
-        reading.gaps = self.gaps(call.operation.gap_scope(), &reading)?;
+        reading.gaps = self.gaps(GapScope::of(call.operation), &reading)?;
         // A released program that reads an older response takes it as incomplete.
         reading.handle.without_quorum |= reading.older.is_some();
         Ok(reading)
@@ -310,7 +315,7 @@ impl Api {
         if reading.older.is_some() {
             let reason = format!("the data is as of {}", iso_text(reading.as_of_ms));
             call.note_gap(Gap::new(Gap::OLDER_DATA, &self.store().node().name, &reason));
-        } else if reading.handle.without_quorum && call.operation.gap_scope() != GapScope::None {
+        } else if reading.handle.without_quorum && GapScope::of(call.operation) != GapScope::None {
             call.note_gap(Gap::no_quorum(&self.store().node().name));
         }
         reading.gaps.iter().for_each(|it| call.note_gap(it.gap.clone()));
@@ -339,7 +344,7 @@ impl Api {
         mut disclosed: Vec<pb::AuditDisclosure>,
     ) -> ApiResult<pb::AnswerContext> {
         // The second check finds the search by this mark.
-        if let Some(older) = reading.older.as_ref().filter(|_| call.operation.is_one_of(&[&SEARCH, &SEARCH_BATCH])) {
+        if let Some(older) = reading.older.as_ref().filter(|_| call.operation.search) {
             metrics::counter!(metric::OLDER_SEARCHES).increment(1);
             let alert_id = reading.rules.own_source().into();
             disclosed.push(pb::AuditDisclosure { alert_id, version: older.at_ms, what: AUDIT_MARK.into() });
@@ -450,7 +455,7 @@ impl Api {
             disclosed,
             revision,
             outcome,
-            officer_verified_by: self.verified_by(&call.officer),
+            officer_verified_by: call.officer.verified_by.clone(),
             may_have_changed: call.operation.may_have_changed(),
         }
     }

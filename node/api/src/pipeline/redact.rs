@@ -18,7 +18,7 @@ use alert_core::{
 };
 use prost::Message;
 
-use super::{caches::Labels, read::Reading, unary::Api};
+use super::{api::Api, caches::Labels, read::Reading};
 use crate::errors::{ApiError, ApiResult, ErrorCode, fault};
 
 impl From<RecordError> for Box<ApiError> {
@@ -94,7 +94,6 @@ pub fn unknown_code(field: &str, message: String) -> Box<ApiError> {
 
 impl Api {
     /// Labels as the reading's state knows them.
-    #[doc(hidden)]
     pub fn labels<'a>(&'a self, reading: &'a Reading) -> Labels<'a> {
         self.caches().labels(self.store().cluster().epoch, &*reading.handle.view, &reading.sights)
     }

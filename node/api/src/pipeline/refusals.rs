@@ -4,14 +4,15 @@
 
 use std::{collections::BTreeMap, time::Duration};
 
-use alert_core::pb;
+use alert_core::{operations::Operation, pb};
 use alert_runtime::backend::{AuditEntry, ForwardedCaller};
 use parking_lot::Mutex;
 
-use super::unary::Api;
+use super::api::Api;
 use crate::{
     errors::ApiError,
-    request::{context::PublicRequest, observe, officer::Officer, operations::Operation},
+    pipeline::officer::Officer,
+    request::{observe, public::PublicRequest},
 };
 
 const WINDOW: Duration = Duration::from_secs(10);
@@ -88,7 +89,11 @@ impl Api {
             disclosed: Vec::new(),
             revision: 0,
             outcome: error.code.row().grpc,
-            officer_verified_by: if context.officer_ref.is_empty() { String::new() } else { self.verified_by(officer) },
+            officer_verified_by: if context.officer_ref.is_empty() {
+                String::new()
+            } else {
+                officer.verified_by.clone()
+            },
             may_have_changed: false,
         };
         let (mut window, key) = (self.refusals().0.lock(), Some((peer.caller.to_string(), error.code.row().name)));

@@ -2,14 +2,8 @@
 
 use alert_core::{alert::AlertId, pb, state::family::Family};
 
-use super::{read::Reading, unary::Api};
-use crate::{
-    errors::ApiResult,
-    request::{
-        call::Call,
-        operations::{CHECK_DUPLICATES, SCOPED_SEARCH, SEARCH, SEARCH_BATCH},
-    },
-};
+use super::{api::Api, read::Reading};
+use crate::{errors::ApiResult, pipeline::call::Call};
 
 impl Api {
     /// If `reading` is too stale for a search's response, returns the newest state, provided that the rules, agreements,
@@ -20,7 +14,7 @@ impl Api {
         reading: &Reading,
         candidates: &[pb::AuditDisclosure],
     ) -> ApiResult<Option<Reading>> {
-        if !call.operation.is_one_of(&[&SEARCH, &SEARCH_BATCH, &SCOPED_SEARCH, &CHECK_DUPLICATES])
+        if !(call.operation.search || call.operation.is::<pb::CheckDuplicatesRequest>())
             || self.check_leaves(reading).is_ok()
         {
             return Ok(None);

@@ -3,6 +3,7 @@
 
 use std::{pin::Pin, sync::Arc, task::Waker};
 
+use alert_core::operations::{Declared, Operation};
 use alert_proto::TraceContext;
 use alert_runtime::backend::Deadline;
 use futures::{Stream, StreamExt, TryStreamExt, stream};
@@ -12,16 +13,17 @@ use tokio_util::task::AbortOnDropHandle;
 use tonic::{Request, Status};
 use tracing::Instrument;
 
-use super::unary::Api;
+use super::api::Api;
 use crate::{
-    admission::Ticket,
+    admission::{Class, Ticket},
     errors::{ApiError, ApiResult, ErrorCode},
-    request::{
+    pipeline::{
         call::{Call, accepted_age, peer_of, run_of},
-        context::PublicRequest,
-        deadline,
         officer::Officer,
-        operations::Operation,
+    },
+    request::{
+        deadline,
+        public::{PublicRequest, permit},
     },
 };
 
@@ -51,13 +53,12 @@ impl StreamCall {
 
 impl Api {
     /// Lets in a call that is answered by a stream. Takes the context out of `message`.
-    pub(crate) async fn enter_stream<M: PublicRequest>(
+    pub(crate) async fn enter_stream<M: Declared + PublicRequest>(
         &self,
-        operation: &'static Operation,
         request: Request<M>,
     ) -> Result<(StreamCall, M), Status> {
         let (metadata, extensions, mut message) = request.into_parts();
-        let call = self.admit_stream(operation, Request::from_parts(metadata, extensions, &mut message)).await?;
+        let call = self.admit_stream(M::OPERATION, Request::from_parts(metadata, extensions, &mut message)).await?;
         Ok((call, message))
     }
 
@@ -74,7 +75,8 @@ impl Api {
             Call::enter_traced(self, operation, peer, officer, deadline::of_step(deadline), trace, message).await?;
         (call.run, call.accepts_age) = (run, accepts_age);
         let admitted = self.admission().count_caller(call.caller_key(), 1, self.now()).and_then(|()| {
-            operation.stream_class().map(|class| self.admission().enter(class, call.account())).transpose()
+            let class = if operation.search { Class::Batch } else { Class::Feed };
+            operation.is_read().then(|| self.admission().enter(class, call.account())).transpose()
         });
         let _ticket = admitted.inspect_err(|error| {
             message.set_context(call.context.message.clone());
@@ -84,25 +86,21 @@ impl Api {
     }
 
     /// Lets in a call whose first message carries the context; gives back all of its messages, that one first.
-    pub(crate) async fn enter_streams<
-        M: PublicRequest + Default + Clone,
-        S: Stream<Item = Result<M, Status>> + Send + Unpin,
-    >(
+    pub(crate) async fn enter_streams<M: Declared + PublicRequest + Default + Clone>(
         &self,
-        operation: &'static Operation,
-        request: Request<S>,
-    ) -> Result<(StreamCall, M, impl Stream<Item = Result<M, Status>> + Send + use<M, S>), Status> {
+        request: Request<AnswerStream<M>>,
+    ) -> Result<(StreamCall, M, impl Stream<Item = Result<M, Status>> + Send + use<M>), Status> {
+        let operation = M::OPERATION;
         let (metadata, extensions, mut messages) = request.into_parts();
         // A role that does not open the call is refused before anything is read.
         let peer = peer_of(&Request::from_parts(metadata.clone(), extensions.clone(), ()))?;
-        operation
-            .permit(&peer.caller)
+        permit(operation, &peer.caller)
             .inspect_err(|error| self.refuse_entry(operation, &peer, &Officer::default(), &mut M::default(), error))?;
         let Some(first) = messages.try_next().await? else {
             let message = "the first message of the stream must carry the context";
             return Err(ApiError::field("context", "REQUIRED", message).into());
         };
-        let (call, first) = self.enter_stream(operation, Request::from_parts(metadata, extensions, first)).await?;
+        let (call, first) = self.enter_stream(Request::from_parts(metadata, extensions, first)).await?;
         let rest = messages.map_ok(|mut message: M| {
             // The first message's context counts for all.
             message.take_context();

@@ -9,7 +9,7 @@ use alert_runtime::backend::ReadHandle;
 use super::viewers::has_copied;
 use crate::{
     errors::{ApiError, ApiResult, ErrorCode, fault},
-    request::{call::Call, operations},
+    pipeline::call::Call,
 };
 
 /// Checks that an agreement is in force at each of the `times_ms`, and allows the purpose. By the replicated time it
@@ -44,7 +44,7 @@ pub fn without_bulk_right(
     agreement: Option<&pb::Agreement>,
 ) -> ApiResult<Viewer> {
     const WHY: &str = "the exchange rules do not allow this caller to export, watch or list alerts";
-    if call.caller().role == Role::Bureau && call.operation.is_one_of(&[&operations::LIST]) {
+    if call.caller().role == Role::Bureau && call.operation.is::<pb::ListRequest>() {
         return Ok(viewer.clone().owned_only());
     }
     Err(if has_copied(call, handle, agreement)? {

@@ -14,7 +14,7 @@ use super::sights::Sights;
 use crate::{
     admission::CallerKey,
     errors::{ApiError, ApiResult, ErrorCode},
-    request::call::Call,
+    pipeline::call::Call,
 };
 
 /// A caller's rights. They do not depend on time: each call checks that itself.
@@ -56,7 +56,7 @@ impl Viewers {
     ) -> ApiResult<Rights> {
         let version = [epoch, handle.meta.rules_revision, handle.meta.agreements_revision];
         let id = if call.is_partner() { call.context.message.agreement_id.as_str() } else { "" };
-        let spans_purposes = call.is_partner() && call.context.message.relayed && call.operation.spans_purposes();
+        let spans_purposes = call.is_partner() && call.context.message.relayed && call.operation.any_purpose;
         let purpose = (!spans_purposes).then_some(purpose);
         let fits = |it: &&Rights| it.viewer.purpose() == purpose && it.agreement.as_ref().is_none_or(|it| it.id == id);
         {

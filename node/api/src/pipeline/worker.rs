@@ -11,11 +11,11 @@ use alert_core::{
 };
 use alert_runtime::seam::Lane;
 
-use super::{read::Reading, unary::Api};
+use super::{api::Api, read::Reading};
 use crate::{
     admission::{Class, Turn},
     errors::{ApiError, ApiResult, ErrorCode},
-    request::call::Call,
+    pipeline::call::Call,
 };
 
 /// Held by whoever waits; dropped with the call.

@@ -24,13 +24,14 @@ use prost::Message;
 use tonic::Status;
 
 use super::{
+    api::Api,
     erased::{AnyOperate, AnyReply, reply_of},
     read::Reading,
-    unary::{Api, Operate, Refusal, too_late_for_a_change},
+    unary::{Operate, Refusal, too_late_for_a_change},
 };
 use crate::{
     errors::{ApiError, ApiResult, ErrorCode, detail_of},
-    request::call::Call,
+    pipeline::call::Call,
 };
 
 /// Behind a load balancer, an isolated node holds a write only this long, so that its caller can try another node.
@@ -204,7 +205,7 @@ impl Api {
         patiently(|| self.propose_as(call, rules_revision, command())).await
     }
 
-    /// The same for several commands, which travel as one. It needs `Store::has_groups`.
+    /// The same for several commands, which travel as one.
     pub(crate) async fn propose_group(
         &self,
         call: &Call,
@@ -258,7 +259,6 @@ impl Api {
 
     /// A fresh id: the time and randomness of this node, the leader. A retry under the same request id is answered
     /// with the id of the first attempt.
-    #[doc(hidden)]
     pub fn new_id(&self) -> AlertId {
         self.host().id_at(self.host().clock.wall_ms())
     }
@@ -323,8 +323,11 @@ fn at_leader(status: Status, maybe_applied: &mut bool) -> Result<Box<ApiError>, 
     }
     if *maybe_applied && !settles(status.code()) && !detail.maybe_applied {
         detail.maybe_applied = true;
-        let details = detail.encode_to_vec().into();
-        return Err(Refusal::AtLeader(Status::with_details(status.code(), status.message(), details)));
+        return Err(Refusal::AtLeader(alert_proto::status::with_detail(
+            status.code(),
+            status.message().into(),
+            &detail,
+        )));
     }
     Err(Refusal::AtLeader(status))
 }

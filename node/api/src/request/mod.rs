@@ -1,10 +1,10 @@
-//! An incoming request: its operation, caller, context, deadline and metrics.
+//! An incoming request: its caller, context, deadline, tokens and metrics.
 
-pub(super) mod call;
+pub(super) mod audited;
 pub(super) mod context;
 pub(super) mod deadline;
 pub(super) mod observe;
-pub(super) mod officer;
-pub mod operations;
 pub(super) mod outcome;
 pub(super) mod peer;
+pub(super) mod public;
+pub(super) mod tokens;

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use alert_core::operations::Operation;
 use alert_runtime::ops::metric::{CALL_DURATION, CALL_SECONDS, CALLS, REFUSALS};
 use tonic::{Code, Status};
 
-use super::operations::Operation;
 use crate::errors::{ApiError, ErrorCode, grpc_name};
 
 /// A unary call ended.

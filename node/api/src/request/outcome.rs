@@ -4,6 +4,7 @@ use std::{any::Any, time::Duration};
 
 use alert_core::{
     alert::{Caller, Role},
+    operations::Operation,
     pb::{self, SourceStatus},
 };
 use alert_proto::OlderData;
@@ -11,11 +12,10 @@ use alert_runtime::ops::metric::{SEARCH_DURATION, SEARCHES};
 use metrics::{Counter, Histogram, counter, histogram};
 use tonic::Code;
 
-use super::{
-    call::Call,
-    operations::{Operation, SCOPED_SEARCH, SEARCH, SEARCH_BATCH},
+use crate::{
+    errors::{ApiError, ErrorCode},
+    pipeline::call::Call,
 };
-use crate::errors::{ApiError, ErrorCode};
 
 /// A healthy store may miss a shorter deadline, so that is the caller's doing.
 const DEADLINE_FAIR_MIN: Duration = Duration::from_millis(50);
@@ -116,7 +116,7 @@ impl SearchOutcomes {
 
     /// Counts a refused call, if it is a search. It counts once if the number of its queries is not known.
     pub fn refused(&self, operation: &Operation, caller: &Caller, error: &ApiError, queries: u32, allowed: Duration) {
-        if operation.is_one_of(&[&SEARCH, &SCOPED_SEARCH, &SEARCH_BATCH]) {
+        if operation.search {
             self.add(Outcome::of_error(error.code, caller.role, allowed), queries.max(1));
         }
     }

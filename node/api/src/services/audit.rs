@@ -4,12 +4,7 @@ use alert_audit::{Filter, completeness::Gap};
 use alert_core::{
     alert::{AlertId, Role, party, spelling, time::from_ms, validate::split_remote_id},
     audit::Chain,
-    pb::{
-        audit_lookup_service_server::AuditLookupService,
-        audit_query_service_server::AuditQueryService,
-        audit_service_server::AuditService,
-        {self},
-    },
+    pb,
     state::{
         command::Command,
         exchange::{read_earlier_records, read_mirrored_records},
@@ -22,45 +17,21 @@ use alert_runtime::{
     limits::ANSWER_BYTES_MAX,
 };
 use prost::Message;
-use tonic::Request;
 
-use super::{Reply, alerts::Page, service};
+use super::alerts::Page;
 use crate::{
     errors::{ApiError, ApiResult},
-    live::RemoteId,
     pipeline::{
+        api::Api,
+        call::Call,
         redact::{known_party, parse_id, time_ms, unknown_code},
-        unary::{Api, Operate},
+        unary::Operate,
     },
-    request::{call::Call, operations, operations::Operation},
+    services::live::RemoteId,
 };
 
 /// Bytes of an anchor in an answer, at most.
 const ANCHOR_BYTES: usize = 80;
-
-service! {
-    AuditService {
-        who_saw(WhoSawRequest) -> AuditRecords;
-        what_did_ask(WhatDidAskRequest) -> AuditRecords;
-        verify(VerifyAuditRequest) -> VerifyAuditResponse;
-        retire(RetireAuditRequest) -> RetireAuditResponse;
-        anchors(AuditAnchorsRequest) -> AuditAnchorsResponse;
-    }
-}
-
-service! {
-    AuditLookupService {
-        recognise(RecogniseAlertsRequest) -> RecognisedAlerts;
-        subject_hits(SubjectHitsRequest) -> ListHitsResponse;
-    }
-}
-
-#[tonic::async_trait]
-impl AuditQueryService for Api {
-    async fn find(&self, request: Request<pb::FindAuditRequest>) -> Reply<pb::AuditRecords> {
-        self.unary(request).await
-    }
-}
 
 impl Api {
     /// Refuses an id for which the answer would wrongly be that nobody saw the alert.
@@ -135,9 +106,6 @@ async fn check_local(api: &Api, call: &Call, field: &str, id: AlertId) -> ApiRes
 }
 
 impl Operate for pb::WhoSawRequest {
-    const OPERATION: &'static Operation = &operations::WHO_SAW;
-    type Reply = pb::AuditRecords;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         api.check_source(call, "alert_id", &self.alert_id, false).await?;
         let question = match RemoteId::parse(&self.alert_id) {
@@ -151,9 +119,6 @@ impl Operate for pb::WhoSawRequest {
 }
 
 impl Operate for pb::WhatDidAskRequest {
-    const OPERATION: &'static Operation = &operations::WHAT_DID_ASK;
-    type Reply = pb::AuditRecords;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let question = match (&self.caller, self.receipt.as_str()) {
             (_, receipt) if !receipt.is_empty() => {
@@ -180,9 +145,6 @@ impl Operate for pb::WhatDidAskRequest {
 }
 
 impl Operate for pb::FindAuditRequest {
-    const OPERATION: &'static Operation = &operations::FIND_AUDIT;
-    type Reply = pb::AuditRecords;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let terms = self.filter.clone().unwrap_or_default();
         if call.caller().role == Role::SubjectAccess
@@ -232,9 +194,6 @@ fn begun(request: &pb::VerifyAuditRequest) -> ApiResult<Option<Chain>> {
 }
 
 impl Operate for pb::VerifyAuditRequest {
-    const OPERATION: &'static Operation = &operations::VERIFY_AUDIT;
-    type Reply = pb::VerifyAuditResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         // Read before the log: what is anchored now is in the log by then.
         let here = api.reading_at(call, Level::Local).await?;
@@ -256,9 +215,6 @@ impl Operate for pb::VerifyAuditRequest {
 }
 
 impl Operate for pb::AuditAnchorsRequest {
-    const OPERATION: &'static Operation = &operations::AUDIT_ANCHORS;
-    type Reply = pb::AuditAnchorsResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let reading = api.reading(call, self.read.as_ref()).await?;
         let view = &*reading.handle.view;
@@ -288,9 +244,6 @@ impl Operate for pb::AuditAnchorsRequest {
 }
 
 impl Operate for pb::RetireAuditRequest {
-    const OPERATION: &'static Operation = &operations::RETIRE_AUDIT;
-    type Reply = pb::RetireAuditResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let before_ms = time_ms("before", &self.before)?
             .ok_or_else(|| ApiError::field("before", "REQUIRED", "a time is required"))?;

@@ -16,7 +16,10 @@ use alert_runtime::{
     limits::CALL_DEADLINE_MAX,
 };
 
-use crate::{errors::ApiResult, pipeline::unary::Api, request::call::Call};
+use crate::{
+    errors::ApiResult,
+    pipeline::{api::Api, call::Call},
+};
 
 /// How long a query waits for a quorum to confirm that this node has every committed write.
 const CONFIRM_TIMEOUT: Duration = Duration::from_secs(2);

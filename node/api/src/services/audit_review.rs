@@ -3,9 +3,8 @@
 use alert_audit::completeness::Gap;
 use alert_core::{
     alert::{AlertId, Partition, Role, StoredAlert, time::from_ms},
-    pb::{self, audit_review_service_server::AuditReviewService},
+    pb,
     state::{
-        AUDIT_REVIEW_LEVEL,
         audit_review::{read_accepted_gaps, read_officer_name},
         command::Command,
         family::Family,
@@ -14,34 +13,17 @@ use alert_core::{
 use alert_runtime::backend::record_of;
 use prost::Message;
 
-use super::{exchange::require_level, service};
 use crate::{
     admission::Class,
     errors::{ApiError, ApiResult, ErrorCode},
-    pipeline::{
-        read::Reading,
-        unary::{Api, Operate},
-        worker::Gone,
-    },
-    request::{call::Call, operations, operations::Operation},
+    pipeline::{api::Api, call::Call, read::Reading, unary::Operate, worker::Gone},
 };
 
 const DESCRIBED_MAX: usize = 1000;
 const GAP_BYTES_MAX: usize = 1024;
 
-service! {
-    AuditReviewService {
-        accept_gap(AcceptAuditGapRequest) -> AcceptAuditGapResponse;
-        describe(DescribeAuditRequest) -> AuditDescription;
-    }
-}
-
 impl Operate for pb::AcceptAuditGapRequest {
-    const OPERATION: &'static Operation = &operations::ACCEPT_AUDIT_GAP;
-    type Reply = pb::AcceptAuditGapResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        require_level(&api.here(call).await?, AUDIT_REVIEW_LEVEL)?;
         if self.gap.as_ref().is_none_or(|gap| gap.encoded_len() > GAP_BYTES_MAX) {
             return Err(ApiError::field("gap", "INVALID", format!("give a gap of at most {GAP_BYTES_MAX} bytes")));
         }
@@ -72,9 +54,6 @@ impl Operate for pb::AcceptAuditGapRequest {
 }
 
 impl Operate for pb::DescribeAuditRequest {
-    const OPERATION: &'static Operation = &operations::DESCRIBE_AUDIT;
-    type Reply = pb::AuditDescription;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         for (field, count) in [("alert_ids", self.alert_ids.len()), ("officers", self.officers.len())] {
             if count > 0 && call.caller().role != Role::Auditor {

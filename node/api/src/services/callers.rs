@@ -1,93 +1,32 @@
 //! A caller's own identity, and the callers and the officer policy that operators store in the cluster.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::sync::Arc;
 
 use alert_core::{
     alert::Caller,
-    pb::{self, caller_service_server::CallerService},
+    pb,
     state::{
-        CALLERS_LEVEL, View, ViewError,
+        View,
         callers::{read_callers, read_officer_policy, read_removed_callers, read_version},
         command::{Command, Rejection},
     },
 };
-use alert_runtime::backend::{AdminError, ReadHandle, Receipt};
+use alert_runtime::backend::{ReadHandle, Receipt};
 use prost::Message;
 
-use super::{exchange::require_level, service};
 use crate::{
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
+        access::{AccessBackend, Circumstances},
+        api::Api,
+        call::Call,
         read::Reading,
-        unary::{Api, Operate},
+        unary::Operate,
     },
-    request::{call::Call, operations, operations::Operation},
 };
 
 const EDIT_BYTES_MAX: usize = 32 * 1024;
 const POLICY_BYTES_MAX: usize = 256 * 1024;
-
-/// What an edit of a caller is checked against.
-pub struct Circumstances<'a> {
-    /// By name.
-    pub callers: &'a BTreeMap<String, pb::AddedCaller>,
-    /// After the time of their removal.
-    pub removed: &'a [(u64, pb::AddedCaller)],
-    pub operator: &'a Caller,
-    pub home: &'a str,
-    pub cluster_id: &'a str,
-    pub now_ms: u64,
-}
-
-/// The node's CAs and options, which bound what operators may store. Errors are sentences.
-pub trait AccessBackend: Send + Sync {
-    /// The caller as it would be stored; `None` for a removal.
-    fn check_caller(&self, edit: &pb::CallerEdit, given: &Circumstances<'_>)
-    -> Result<Option<pb::AddedCaller>, String>;
-
-    /// Warnings about a change, under the stored `policy`.
-    fn side_effects(
-        &self,
-        change: &pb::CallerChange,
-        policy: Option<&pb::OfficerPolicy>,
-        given: &Circumstances<'_>,
-    ) -> Vec<String>;
-
-    /// Why this node admits nobody as this caller.
-    fn out_of_bounds(&self, caller: &pb::AddedCaller) -> Option<String>;
-
-    /// The effect of replacing the stored policy `before`.
-    fn check_officer_policy(
-        &self,
-        before: Option<&pb::OfficerPolicy>,
-        after: Option<&pb::OfficerPolicy>,
-        callers: &BTreeMap<String, pb::AddedCaller>,
-    ) -> Result<pb::OfficerPolicyChange, String>;
-
-    /// The version of the callers and the policy that are in force here.
-    fn enforced_version(&self) -> u64;
-
-    /// The `Meta::rules_revision` of the state whose callers and policy are in force here.
-    fn enforced_revision(&self) -> u64;
-
-    /// False if `view` has changed the entry or the officer rule of a caller that was admitted at `revision`.
-    fn still_admits(&self, view: &dyn View, caller: &Caller, revision: u64) -> Result<bool, ViewError>;
-
-    fn expiries(&self) -> Result<Vec<pb::Expiry>, AdminError>;
-}
-
-service! {
-    CallerService {
-        who_am_i(WhoAmIRequest) -> CallerIdentity;
-        list(ListCallersRequest) -> AddedCallers;
-        preview(PreviewCallerRequest) -> CallerChange;
-        put(PutCallerRequest) -> CallerChange;
-        get_officer_policy(GetOfficerPolicyRequest) -> StoredOfficerPolicy;
-        preview_officer_policy(PreviewOfficerPolicyRequest) -> OfficerPolicyChange;
-        put_officer_policy(PutOfficerPolicyRequest) -> OfficerPolicyChange;
-        list_expiries(ListExpiriesRequest) -> Expiries;
-    }
-}
 
 impl Api {
     fn access_backend(&self) -> ApiResult<&Arc<dyn AccessBackend>> {
@@ -111,7 +50,6 @@ impl Api {
     }
 
     fn caller_change(&self, call: &Call, here: &Reading, edit: Option<&pb::CallerEdit>) -> ApiResult<pb::CallerChange> {
-        require_level(here, CALLERS_LEVEL)?;
         let name = edit.and_then(|it| it.caller.as_ref()).map(|it| &it.name);
         let (edit, name) = edit.zip(name).ok_or_else(|| ApiError::field("edit.caller", "REQUIRED", "is required"))?;
         if edit.encoded_len() > EDIT_BYTES_MAX {
@@ -147,7 +85,6 @@ impl Api {
         policy: Option<&pb::OfficerPolicy>,
         remove: bool,
     ) -> ApiResult<pb::OfficerPolicyChange> {
-        require_level(here, CALLERS_LEVEL)?;
         if remove == policy.is_some() {
             return Err(ApiError::field("policy", "INVALID", "give either a policy or remove"));
         }
@@ -170,9 +107,6 @@ fn check_version(expected: Option<u64>, current: u64) -> ApiResult<()> {
 }
 
 impl Operate for pb::WhoAmIRequest {
-    const OPERATION: &'static Operation = &operations::WHO_AM_I;
-    type Reply = pb::CallerIdentity;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let Caller { country, authority, system, role } = call.caller().clone();
         let (role, certificate_serial) = (role.name().into(), call.peer.certificate_serial.clone());
@@ -181,18 +115,12 @@ impl Operate for pb::WhoAmIRequest {
 }
 
 impl Operate for pb::ListExpiriesRequest {
-    const OPERATION: &'static Operation = &operations::LIST_EXPIRIES;
-    type Reply = pb::Expiries;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         Ok(pb::Expiries { expiries: api.access_backend()?.expiries()?, answer: api.unaudited(call) })
     }
 }
 
 impl Operate for pb::ListCallersRequest {
-    const OPERATION: &'static Operation = &operations::LIST_CALLERS;
-    type Reply = pb::AddedCallers;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let (reading, access) = (api.reading(call, self.read.as_ref()).await?, api.access_backend()?);
         let callers = Vec::from_iter(read_callers(&*reading.handle.view)?.into_values());
@@ -207,9 +135,6 @@ impl Operate for pb::ListCallersRequest {
 }
 
 impl Operate for pb::PreviewCallerRequest {
-    const OPERATION: &'static Operation = &operations::PREVIEW_CALLER;
-    type Reply = pb::CallerChange;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let reading = api.reading(call, self.read.as_ref()).await?;
         let change = api.caller_change(call, &reading, self.edit.as_ref())?;
@@ -218,9 +143,6 @@ impl Operate for pb::PreviewCallerRequest {
 }
 
 impl Operate for pb::PutCallerRequest {
-    const OPERATION: &'static Operation = &operations::PUT_CALLER;
-    type Reply = pb::CallerChange;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let (here, mut change) = (api.here(call).await?, pb::CallerChange::default());
         let judged = api.caller_change(call, &here, self.edit.as_ref()).and_then(|found| {
@@ -236,9 +158,6 @@ impl Operate for pb::PutCallerRequest {
 }
 
 impl Operate for pb::GetOfficerPolicyRequest {
-    const OPERATION: &'static Operation = &operations::GET_OFFICER_POLICY;
-    type Reply = pb::StoredOfficerPolicy;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let reading = api.reading(call, self.read.as_ref()).await?;
         let (policy, version) = (read_officer_policy(&*reading.handle.view)?, read_version(&*reading.handle.view)?);
@@ -247,9 +166,6 @@ impl Operate for pb::GetOfficerPolicyRequest {
 }
 
 impl Operate for pb::PreviewOfficerPolicyRequest {
-    const OPERATION: &'static Operation = &operations::PREVIEW_OFFICER_POLICY;
-    type Reply = pb::OfficerPolicyChange;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let reading = api.reading(call, self.read.as_ref()).await?;
         let change = api.policy_change(&reading, self.policy.as_ref(), self.remove)?;
@@ -258,9 +174,6 @@ impl Operate for pb::PreviewOfficerPolicyRequest {
 }
 
 impl Operate for pb::PutOfficerPolicyRequest {
-    const OPERATION: &'static Operation = &operations::PUT_OFFICER_POLICY;
-    type Reply = pb::OfficerPolicyChange;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let (here, mut change) = (api.here(call).await?, pb::OfficerPolicyChange::default());
         let judged = api.policy_change(&here, self.policy.as_ref(), self.remove).and_then(|found| {

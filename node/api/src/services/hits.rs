@@ -7,10 +7,7 @@ use alert_core::{
         AlertId, Label, Partition, Sight, StoredAlert, canonicalise, party,
         validate::{validate_hit, validate_relayed_hit},
     },
-    pb::{
-        hit_service_server::HitService,
-        {self},
-    },
+    pb,
     state::{
         HitStatus, Hits,
         command::{Command, Done},
@@ -22,33 +19,21 @@ use alert_core::{
 use alert_runtime::backend::{Level, Receipt};
 use prost::Message;
 
-use super::{
-    alerts::{Page, Room},
-    service,
-};
+use super::alerts::{Page, Room};
 use crate::{
     admission::Class,
     errors::{ApiError, ApiResult, ErrorCode},
-    live::RemoteId,
     pipeline::{
+        api::Api,
+        call::Call,
         read::Reading,
         redact::{free_text, parse_id},
-        unary::{Api, Operate},
+        unary::Operate,
         worker::Gone,
         write::Judged,
     },
-    request::{call::Call, operations, operations::Operation},
+    services::live::RemoteId,
 };
-
-service! {
-    HitService {
-        report(ReportHitRequest) -> HitResponse;
-        answer(AnswerHitRequest) -> HitResponse;
-        converse(ConverseRequest) -> HitResponse;
-        get(GetHitRequest) -> HitResponse;
-        list(ListHitsRequest) -> ListHitsResponse;
-    }
-}
 
 /// A hit that was given out, for the audit log.
 pub(super) fn given(hit: &pb::Hit) -> pb::AuditDisclosure {
@@ -201,9 +186,6 @@ impl Api {
 }
 
 impl Operate for pb::ReportHitRequest {
-    const OPERATION: &'static Operation = &operations::REPORT_HIT;
-    type Reply = pb::HitResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         // The store begins the conversation.
         let mut hit = pb::Hit { conversation: Vec::new(), ..self.hit.clone().unwrap_or_default() };
@@ -232,9 +214,7 @@ impl Operate for pb::ReportHitRequest {
             ..hit
         };
         // The id makes the report idempotent for as long as the hit is kept, which outlasts any request id.
-        if let Some(id) = relayed_id
-            && super::exchange::is_enabled(&reading)?
-        {
+        if let Some(id) = relayed_id {
             if api.find_hit(&reading, id)?.is_none() {
                 valid?;
             }
@@ -249,18 +229,12 @@ impl Operate for pb::ReportHitRequest {
 }
 
 impl Operate for pb::AnswerHitRequest {
-    const OPERATION: &'static Operation = &operations::ANSWER_HIT;
-    type Reply = pb::HitResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         api.add_message(call, &self.hit_id, &self.text, |part| part == Part::Owner, true).await
     }
 }
 
 impl Operate for pb::ConverseRequest {
-    const OPERATION: &'static Operation = &operations::CONVERSE;
-    type Reply = pb::HitResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         if let Some(hit) = RemoteId::of_call(call, &self.hit_id) {
             return Box::pin(api.converse_remote(call, hit, &self.text)).await;
@@ -270,9 +244,6 @@ impl Operate for pb::ConverseRequest {
 }
 
 impl Operate for pb::GetHitRequest {
-    const OPERATION: &'static Operation = &operations::GET_HIT;
-    type Reply = pb::HitResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         if let Some(hit) = RemoteId::of_call(call, &self.hit_id) {
             return Box::pin(api.get_remote_hit(call, hit, self.read.as_ref())).await;
@@ -286,9 +257,6 @@ impl Operate for pb::GetHitRequest {
 }
 
 impl Operate for pb::ListHitsRequest {
-    const OPERATION: &'static Operation = &operations::LIST_HITS;
-    type Reply = pb::ListHitsResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         api.list_hits(call, self, None).await
     }

@@ -5,40 +5,29 @@ use std::collections::BTreeMap;
 use alert_core::{
     alert::{AlertId, Sight, subject_name, time::from_ms},
     limits::PAGE_RECORDS_MAX,
-    pb::{self, inbox_service_server::InboxService},
+    pb,
     state::{HitStatus, Hits, hit_subject, read_version, scan_hits},
 };
 use alert_runtime::limits::ANSWER_BYTES_MAX;
 use prost::Message;
 
-use super::{
-    hits::{Part, given},
-    service,
-};
+use super::hits::{Part, given};
 use crate::{
     admission::Class,
     errors::{ApiError, ApiResult},
     pipeline::{
+        api::Api,
+        call::Call,
         read::Reading,
         redact::{Seen, parse_id},
-        unary::{Api, Operate},
+        unary::Operate,
         worker::Gone,
     },
-    request::{call::Call, operations, operations::Operation},
 };
 
 const IDS_MAX: usize = 100;
 
-service! {
-    InboxService {
-        get(GetInboxRequest) -> Inbox;
-    }
-}
-
 impl Operate for pb::GetInboxRequest {
-    const OPERATION: &'static Operation = &operations::GET_INBOX;
-    type Reply = pb::Inbox;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         if self.hit_ids.len() > IDS_MAX {
             return Err(ApiError::field("hit_ids", "TOO_MANY", format!("at most {IDS_MAX} ids are allowed")));

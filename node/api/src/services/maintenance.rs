@@ -1,11 +1,9 @@
 //! Encrypted backups and diagnostics, for operators. Neither exposes alerts.
 
-use alert_core::pb::{self, access_service_server::AccessService, maintenance_service_server::MaintenanceService};
-use alert_runtime::backend::{AdminError, MaintenanceBackend};
-use tonic::Request;
+use alert_core::pb;
+use alert_runtime::backend::{AdminError, Deadline, MaintenanceBackend};
 
-use super::Reply;
-use crate::{pipeline::unary::Api, request::operations};
+use crate::pipeline::{admin::Administer, api::Api};
 
 impl Api {
     fn maintenance_backend(&self) -> Result<&dyn MaintenanceBackend, AdminError> {
@@ -14,54 +12,42 @@ impl Api {
     }
 }
 
-#[tonic::async_trait]
-impl MaintenanceService for Api {
-    /// The caller learns the session only once the audit record is durable, so no backup is read without one.
-    async fn begin_backup(&self, request: Request<pb::BeginBackupRequest>) -> Reply<pb::BeginBackupResponse> {
-        self.administer(&operations::BEGIN_BACKUP, request, |_, _, _| async {
-            Ok(pb::BeginBackupResponse { session: self.maintenance_backend()?.begin_backup()?, answer: None })
-        })
-        .await
-    }
-
-    async fn await_backup(&self, request: Request<pb::AwaitBackupRequest>) -> Reply<pb::AwaitBackupResponse> {
-        self.administer(&operations::AWAIT_BACKUP, request, |_, asked, deadline| async move {
-            let index = self.maintenance_backend()?.await_backup(&asked.session, deadline).await?;
-            Ok(pb::AwaitBackupResponse { index: index.unwrap_or_default(), answer: None })
-        })
-        .await
-    }
-
-    async fn read_backup(&self, request: Request<pb::ReadBackupRequest>) -> Reply<pb::ReadBackupResponse> {
-        self.administer(&operations::READ_BACKUP, request, |_, asked, _| async move {
-            let encrypted = self.maintenance_backend()?.read_backup(&asked.session, asked.file, asked.piece).await?;
-            Ok(pb::ReadBackupResponse { encrypted, answer: None })
-        })
-        .await
-    }
-
-    async fn end_backup(&self, request: Request<pb::EndBackupRequest>) -> Reply<pb::EndBackupResponse> {
-        self.administer(&operations::END_BACKUP, request, |_, asked, _| async move {
-            self.maintenance_backend()?.end_backup(&asked.session, asked.stored)?;
-            Ok(pb::EndBackupResponse::default())
-        })
-        .await
-    }
-
-    async fn diagnostics(&self, request: Request<pb::DiagnosticsRequest>) -> Reply<pb::DiagnosticsResponse> {
-        self.administer(&operations::DIAGNOSTICS, request, |_, _, _| async {
-            Ok(self.maintenance_backend()?.diagnostics())
-        })
-        .await
+/// The caller learns the session only once the audit record is durable, so no backup is read without one.
+impl Administer for pb::BeginBackupRequest {
+    async fn administer(self, api: &Api, _: Deadline) -> Result<Self::Reply, AdminError> {
+        Ok(pb::BeginBackupResponse { session: api.maintenance_backend()?.begin_backup()?, answer: None })
     }
 }
 
-#[tonic::async_trait]
-impl AccessService for Api {
-    async fn report(&self, request: Request<pb::AccessReportRequest>) -> Reply<pb::AccessReport> {
-        self.administer(&operations::ACCESS_REPORT, request, |_, asked, _| async move {
-            self.maintenance_backend()?.access_report(asked.with_callers)
-        })
-        .await
+impl Administer for pb::AwaitBackupRequest {
+    async fn administer(self, api: &Api, deadline: Deadline) -> Result<Self::Reply, AdminError> {
+        let index = api.maintenance_backend()?.await_backup(&self.session, deadline).await?;
+        Ok(pb::AwaitBackupResponse { index: index.unwrap_or_default(), answer: None })
+    }
+}
+
+impl Administer for pb::ReadBackupRequest {
+    async fn administer(self, api: &Api, _: Deadline) -> Result<Self::Reply, AdminError> {
+        let encrypted = api.maintenance_backend()?.read_backup(&self.session, self.file, self.piece).await?;
+        Ok(pb::ReadBackupResponse { encrypted, answer: None })
+    }
+}
+
+impl Administer for pb::EndBackupRequest {
+    async fn administer(self, api: &Api, _: Deadline) -> Result<Self::Reply, AdminError> {
+        api.maintenance_backend()?.end_backup(&self.session, self.stored)?;
+        Ok(pb::EndBackupResponse::default())
+    }
+}
+
+impl Administer for pb::DiagnosticsRequest {
+    async fn administer(self, api: &Api, _: Deadline) -> Result<Self::Reply, AdminError> {
+        Ok(api.maintenance_backend()?.diagnostics())
+    }
+}
+
+impl Administer for pb::AccessReportRequest {
+    async fn administer(self, api: &Api, _: Deadline) -> Result<Self::Reply, AdminError> {
+        api.maintenance_backend()?.access_report(self.with_callers)
     }
 }

@@ -1,4 +1,5 @@
-//! The gRPC services, one module each.
+//! The handlers of the operations, one module for each service. `live` asks live sources during a call, and
+//! `exchange_tasks` has the leader's tasks that follow feeds and deliver hits.
 
 pub(super) mod agreements;
 pub(super) mod alerts;
@@ -9,13 +10,13 @@ pub(super) mod callers;
 mod changes;
 pub(super) mod cluster;
 pub(super) mod exchange;
+pub(super) mod exchange_tasks;
 pub(super) mod feed;
 pub(super) mod hits;
 mod inbox;
+pub(super) mod live;
 mod maintenance;
-pub(super) mod multiplex;
 mod observation;
-mod recovery;
 pub(super) mod rules;
 pub(super) mod search;
 pub(super) mod search_batch;
@@ -24,25 +25,6 @@ pub(super) mod sources;
 pub(super) mod statistics;
 mod subject_access;
 mod trust;
-mod upgrade;
 
 /// The result of a gRPC method.
-type Reply<T> = Result<tonic::Response<T>, tonic::Status>;
-
-/// Implements a gRPC service for `Api`. Each listed method is a unary call, which its request's `Operate` answers.
-/// Streaming methods follow the list, written out.
-macro_rules! service {
-    ($service:ident { $($method:ident($request:ident) -> $reply:ident;)* } $($streaming:tt)*) => {
-        #[tonic::async_trait]
-        impl $service for Api {
-            $(async fn $method(
-                &self,
-                request: tonic::Request<pb::$request>,
-            ) -> $crate::services::Reply<pb::$reply> {
-                self.unary(request).await
-            })*
-            $($streaming)*
-        }
-    };
-}
-use service;
+pub(crate) type Reply<T> = Result<tonic::Response<T>, tonic::Status>;

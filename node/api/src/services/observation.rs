@@ -2,21 +2,17 @@
 
 use alert_core::{
     alert::time::from_ms,
-    pb::{self, observation_service_server::ObservationService},
+    pb,
     state::{
-        WARNINGS_LEVEL,
         command::Command,
         warnings::{Acknowledgement, read_acknowledgements},
     },
 };
 use alert_runtime::health::{Condition, Effect};
-use tonic::Request;
 
-use super::{Reply, exchange::require_level, service};
 use crate::{
     errors::{ApiError, ApiResult},
-    pipeline::unary::{Api, Operate},
-    request::{call::Call, operations, operations::Operation},
+    pipeline::{api::Api, call::Call, unary::Operate},
 };
 
 /// Someone looks at a risk again at least once a year.
@@ -25,17 +21,6 @@ const DAY_MS: u64 = 86_400_000;
 const REASON_CHARACTERS_MAX: usize = 200;
 /// Every node reads the acknowledgements several times a second.
 const TEXTS_BYTES_MAX: usize = 8192;
-
-service! {
-    ObservationService {
-        acknowledge_warnings(AcknowledgeWarningsRequest) -> AcknowledgedWarnings;
-    }
-
-    async fn get(&self, request: Request<pb::ObservationRequest>) -> Reply<pb::Observation> {
-        self.administer(&operations::OBSERVE, request, |admin, asked, _| async move { admin.observe(&asked) })
-            .await
-    }
-}
 
 /// `None` ends the check's acknowledgement.
 fn validate(asked: &pb::AcknowledgeWarningsRequest, now_ms: u64) -> ApiResult<Option<Acknowledgement>> {
@@ -63,12 +48,8 @@ fn validate(asked: &pb::AcknowledgeWarningsRequest, now_ms: u64) -> ApiResult<Op
 }
 
 impl Operate for pb::AcknowledgeWarningsRequest {
-    const OPERATION: &'static Operation = &operations::ACKNOWLEDGE_WARNINGS;
-    type Reply = pb::AcknowledgedWarnings;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let here = api.here(call).await?;
-        require_level(&here, WARNINGS_LEVEL)?;
         let judged = validate(self, api.host().clock.wall_ms()).map(|acknowledgement| {
             (Command::AcknowledgeWarnings { check: self.check.clone(), acknowledgement }, vec![])
         });

@@ -3,28 +3,21 @@
 
 use alert_core::{
     alert::validate::validate_rules,
-    pb::{self, rule_service_server::RuleService},
+    pb,
     state::{View, command::Command, read_next_profile, read_rule_document, rule_kind},
 };
 use prost::Message;
 
-use super::service;
 use crate::{
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
+        api::Api,
+        call::Call,
         read::Reading,
-        unary::{Api, Operate},
+        unary::Operate,
         write::{Judge, Judged},
     },
-    request::{call::Call, operations, operations::Operation},
 };
-
-service! {
-    RuleService {
-        put(PutRulesRequest) -> RulesResponse;
-        get(GetRulesRequest) -> RulesResponse;
-    }
-}
 
 /// The document of one kind that is in force.
 fn document(view: &dyn View, kind: pb::RuleKind) -> ApiResult<pb::Rules> {
@@ -62,9 +55,6 @@ impl Judge for pb::PutRulesRequest {
 }
 
 impl Operate for pb::PutRulesRequest {
-    const OPERATION: &'static Operation = &operations::PUT_RULES;
-    type Reply = pb::RulesResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let here = api.here(call).await?;
         let judged = self.judge(api, &here);
@@ -76,9 +66,6 @@ impl Operate for pb::PutRulesRequest {
 }
 
 impl Operate for pb::GetRulesRequest {
-    const OPERATION: &'static Operation = &operations::GET_RULES;
-    type Reply = pb::RulesResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let reading = api.reading_or_older(call, self.read.as_ref()).await?;
         let rules = document(&*reading.handle.view, self.kind())?;

@@ -7,61 +7,20 @@ use alert_core::{
         time::{CivilDate, civil_date, from_ms},
         validate::validate,
     },
-    limits,
-    pb::{
-        search_service_server::SearchService,
-        {self},
-    },
-    search::{
-        Batch, SearchAnswer, SearchLimits,
-        candidate::{
-            CandidateScope, {self},
-        },
-        query::{
-            ParsedQuery, {self},
-        },
-        {self},
-    },
+    limits, pb, search,
+    search::{Batch, SearchAnswer, SearchLimits, candidate, candidate::CandidateScope, query, query::ParsedQuery},
 };
 use alert_proto::{Findings, OlderData};
 use prost::Message as _;
-use tonic::{Request, Streaming};
 
-use super::Reply;
 use crate::{
     admission::Class,
     errors::{ApiError, ApiResult, ErrorCode, fault},
-    live,
-    pipeline::{
-        extent::Interest,
-        read::Reading,
-        stream::AnswerStream,
-        unary::{Api, Operate},
-        worker::Gone,
-    },
-    request::{call::Call, operations, operations::Operation},
+    pipeline::{api::Api, call::Call, extent::Interest, read::Reading, unary::Operate, worker::Gone},
+    services::live,
 };
 
-#[tonic::async_trait]
-impl SearchService for Api {
-    async fn search(&self, request: Request<pb::SearchRequest>) -> Reply<pb::SearchResponse> {
-        self.unary(request).await
-    }
-
-    type SearchBatchStream = AnswerStream<pb::SearchBatchResponse>;
-
-    async fn search_batch(
-        &self,
-        request: Request<Streaming<pb::SearchBatchRequest>>,
-    ) -> Reply<Self::SearchBatchStream> {
-        self.batch_stream(request).await
-    }
-}
-
 impl Operate for pb::SearchRequest {
-    const OPERATION: &'static Operation = &operations::SEARCH;
-    type Reply = pb::SearchResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         check_size(call, self)?;
         call.asks_for(Interest::of_query(self.query.as_ref()));
@@ -89,9 +48,6 @@ pub(super) fn check_size(call: &Call, request: &pb::SearchRequest) -> ApiResult<
 }
 
 impl Operate for pb::CheckDuplicatesRequest {
-    const OPERATION: &'static Operation = &operations::CHECK_DUPLICATES;
-    type Reply = pb::CheckDuplicatesResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let alert =
             self.alert.as_ref().ok_or_else(|| ApiError::field("alert", "REQUIRED", "the record is required"))?;
@@ -167,7 +123,7 @@ impl Api {
         }
         let LocalResult { reading, sources, disclosed, warnings } = self.search_here(call, request, reading).await?;
         let answer = self.disclose(call, &reading, disclosed).await?;
-        Ok(pb::SearchResponse { answer: Some(answer), sources, warnings })
+        Ok(pb::SearchResponse { answer: Some(answer), sources, warnings, ..Default::default() })
     }
 
     /// Searches this store.

@@ -20,7 +20,7 @@ use alert_runtime::{
     limits::{ANSWER_BYTES_MAX, BATCH_IDLE_TIMEOUT, BATCH_SLICE_QUERIES, PAGE_SCAN_TIME_MAX, RETRY_AFTER_MIN},
 };
 use futures::{
-    Stream, StreamExt,
+    StreamExt,
     future::{try_join, try_join_all},
     stream,
 };
@@ -33,16 +33,16 @@ use super::search::{left_out_warning, parsed, source_answers};
 use crate::{
     admission::{Account, Class},
     errors::{ApiError, ApiResult, ErrorCode},
-    live,
-    live::Lane,
+    outbound::link::Lane,
     pipeline::{
+        api::Api,
+        call::Call,
         extent::Interest,
         read::Reading,
         stream::{AnswerStream, StreamCall, over, until_idle},
-        unary::Api,
         worker::Gone,
     },
-    request::{call::Call, operations},
+    services::live,
 };
 
 /// One message of a batch on its way.
@@ -229,9 +229,9 @@ fn refusal_last<T: Send + 'static>(mut answers: AnswerStream<T>, refused: Cancel
 impl Api {
     pub(crate) async fn batch_stream(
         &self,
-        request: Request<impl Stream<Item = Result<pb::SearchBatchRequest, Status>> + Send + Unpin + 'static>,
+        request: Request<AnswerStream<pb::SearchBatchRequest>>,
     ) -> super::Reply<AnswerStream<pb::SearchBatchResponse>> {
-        let (call, first, messages) = self.enter_streams(&operations::SEARCH_BATCH, request).await?;
+        let (call, first, messages) = self.enter_streams(request).await?;
         let account = call.call.account();
         let options = (first.read, first.max_candidates);
         let (call, api) = (Arc::new(call), self.clone());

@@ -4,38 +4,19 @@ use std::collections::BTreeMap;
 
 use alert_core::{
     alert::{Role, time::from_ms},
-    pb::{self, site_service_server::SiteService},
+    pb,
     state::{
-        SITES_LEVEL, View,
+        View,
         command::Command,
         sites::{Report, SiteCommand, read_reports, read_sites},
     },
 };
 use alert_proto::OlderData;
-use tonic::Request;
 
-use super::{Reply, exchange::require_level, service};
 use crate::{
     errors::{ApiError, ApiResult},
-    pipeline::unary::{Api, Operate},
-    request::{call::Call, operations, operations::Operation},
+    pipeline::{api::Api, call::Call, unary::Operate},
 };
-
-service! {
-    SiteService {
-        list(ListSitesRequest) -> Sites;
-        put_max_age(PutMaxAgeRequest) -> Sites;
-        drain(DrainSiteRequest) -> Sites;
-    }
-
-    async fn may_stop_together(&self, request: Request<pb::MayStopTogetherRequest>) -> Reply<pb::MayStopTogetherResponse> {
-        self.administer(&operations::MAY_STOP_TOGETHER, request, |admin, asked, _| admin.may_stop_together(asked)).await
-    }
-
-    async fn demote(&self, request: Request<pb::DemoteRequest>) -> Reply<pb::MembershipResponse> {
-        self.administer(&operations::DEMOTE, request, |admin, node, deadline| admin.demote(node.node_id, deadline)).await
-    }
-}
 
 impl Api {
     fn sites(&self, view: &dyn View) -> ApiResult<pb::Sites> {
@@ -78,7 +59,6 @@ impl Api {
         judge: impl FnOnce(&[pb::Site]) -> ApiResult<SiteCommand>,
     ) -> ApiResult<pb::Sites> {
         let here = self.here(call).await?;
-        require_level(&here, SITES_LEVEL)?;
         let sites = self.sites(&*here.handle.view)?.sites;
         let judged = if sites.iter().any(|it| it.name == name) {
             judge(&sites).map(|command| (Command::Site(command.into()), Vec::new()))
@@ -93,9 +73,6 @@ impl Api {
 }
 
 impl Operate for pb::ListSitesRequest {
-    const OPERATION: &'static Operation = &operations::LIST_SITES;
-    type Reply = pb::Sites;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let reading = api.reading(call, self.read.as_ref()).await?;
         let mut sites = api.sites(&*reading.handle.view)?;
@@ -108,9 +85,6 @@ impl Operate for pb::ListSitesRequest {
 }
 
 impl Operate for pb::PutMaxAgeRequest {
-    const OPERATION: &'static Operation = &operations::PUT_MAX_AGE;
-    type Reply = pb::Sites;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let most = OlderData::AGE_MAX.as_secs();
         if u64::from(self.max_age_s) > most {
@@ -126,9 +100,6 @@ impl Operate for pb::PutMaxAgeRequest {
 }
 
 impl Operate for pb::DrainSiteRequest {
-    const OPERATION: &'static Operation = &operations::DRAIN_SITE;
-    type Reply = pb::Sites;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let judge = |sites: &[pb::Site]| {
             if !self.undo && !sites.iter().any(|it| it.name != self.site && !it.drained && !it.voters.is_empty()) {

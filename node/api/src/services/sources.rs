@@ -5,36 +5,20 @@ use std::time::Duration;
 use alert_core::{
     alert::{MissingEntry, Role, SourceRecord, SourceSync, rules::lists, time::from_ms},
     limits::{CODE_BYTES_MAX, LIST_ITEMS_MAX},
-    pb::{self, source_gap_service_server::SourceGapService, source_service_server::SourceService},
+    pb,
     state::{
-        REGISTER_LEVEL, SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL,
+        REGISTER_LEVEL,
         command::{Command, SyncStep},
         read_command_level,
     },
 };
 
-use super::{exchange::require_level, service};
 use crate::{
-    errors::{ApiError, ApiResult, ErrorCode, duration},
-    pipeline::{
-        read::Reading,
-        redact::time_ms,
-        unary::{Api, Operate},
-    },
-    request::{call::Call, operations, operations::Operation},
+    errors::{ApiError, ApiResult, duration},
+    pipeline::{api::Api, call::Call, read::Reading, redact::time_ms, unary::Operate},
 };
 
-service! {
-    SourceService {
-        put(PutSourceRequest) -> PutSourceResponse;
-        list(ListSourcesRequest) -> ListSourcesResponse;
-    }
-}
-
 impl Operate for pb::PutSourceRequest {
-    const OPERATION: &'static Operation = &operations::PUT_SOURCE;
-    type Reply = pb::PutSourceResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let here = api.here(call).await?;
         let judged = command(self, &here).map(|command| (command, Vec::new()));
@@ -43,16 +27,7 @@ impl Operate for pb::PutSourceRequest {
     }
 }
 
-service! {
-    SourceGapService {
-        put(PutSourceGapRequest) -> PutSourceResponse;
-    }
-}
-
 impl Operate for pb::PutSourceGapRequest {
-    const OPERATION: &'static Operation = &operations::PUT_SOURCE_GAP;
-    type Reply = pb::PutSourceResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let here = api.here(call).await?;
         let (done, _) = api.propose_judged(call, &here, gap_command(self, &here).map(|it| (it, Vec::new()))).await?;
@@ -87,30 +62,11 @@ fn gap_command(request: &pb::PutSourceGapRequest, here: &Reading) -> ApiResult<C
         .collect();
     let system = system(&request.source, here)?;
     if let Some(pb::SyncStep { list_hash, has_ended, is_whole, is_delta }) = request.step {
-        require_level(here, REGISTER_LEVEL)?;
+        here.require_level(REGISTER_LEVEL)?;
         let step = if has_ended { SyncStep::End { is_whole, is_delta } } else { SyncStep::Begin { pending: entries } };
         return Ok(Command::NoteSync { system, list_hash, step });
     }
-    if read_command_level(&*here.handle.view)? >= SOURCE_GAPS_LEVEL {
-        return Ok(Command::PutSourceGap { system, missing, entries, replaces, sync });
-    }
-    let record = own_record(&system, here);
-    let last = record.map_or(SourceSync { list_date_ms: None, entries: 0, rejected: 0 }, |it| it.sync);
-    let replace = replaces.is_some();
-    let sync = match sync {
-        Some(sync) => Some(SourceSync { rejected: if replace { missing } else { missing.max(last.rejected) }, ..sync }),
-        None if last.rejected > 0 => None,
-        None if record.is_some_and(|it| it.is_stale(here.now_ms)) => {
-            return Err(ApiError::new(ErrorCode::Unimplemented, "this needs feature version 4: upgrade every node"));
-        }
-        None => Some(SourceSync { rejected: missing, ..last }),
-    };
-    Ok(Command::PutSource { system, sync, max_age_ms: None })
-}
-
-fn own_record<'a>(system: &str, here: &'a Reading) -> Option<&'a SourceRecord> {
-    let authority = &here.viewer.caller().authority;
-    here.rules.sources().iter().find(|it| it.system.eq_ignore_ascii_case(system) && it.authority == *authority)
+    Ok(Command::PutSourceGap { system, missing, entries, replaces, sync })
 }
 
 fn from_proto(pb::SourceSync { list_date, entries, rejected }: pb::SourceSync) -> ApiResult<SourceSync> {
@@ -134,13 +90,7 @@ fn command(request: &pb::PutSourceRequest, here: &Reading) -> ApiResult<Command>
     if request.forget {
         return Ok(Command::ForgetSource { system });
     }
-    let mut sync = request.sync.map(from_proto).transpose()?;
-    // The state machine does this itself once no node is older.
-    if let (Some(sync), Some(record)) = (&mut sync, own_record(&system, here))
-        && read_command_level(&*here.handle.view)? < SOURCE_GAPS_LEVEL
-    {
-        *sync = record.keeping_gap(*sync);
-    }
+    let sync = request.sync.map(from_proto).transpose()?;
     let max_age_ms = request.max_age.map(|age| {
         let ms = Duration::try_from(age).ok().and_then(|age| u64::try_from(age.as_nanos().div_ceil(1_000_000)).ok());
         ms.ok_or_else(|| ApiError::field("max_age", "OUT_OF_RANGE", "is negative or too long"))
@@ -149,9 +99,6 @@ fn command(request: &pb::PutSourceRequest, here: &Reading) -> ApiResult<Command>
 }
 
 impl Operate for pb::ListSourcesRequest {
-    const OPERATION: &'static Operation = &operations::LIST_SOURCES;
-    type Reply = pb::ListSourcesResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let reading = api.reading(call, self.read.as_ref()).await?;
         let caller = reading.viewer.caller();
@@ -164,10 +111,9 @@ impl Operate for pb::ListSourcesRequest {
                 sources.push(to_proto(record, reading.now_ms, with_counts));
             }
         }
-        let level = read_command_level(&*reading.handle.view)?;
-        let (is_enabled, records_steps) = (level >= SOURCE_RECORDS_LEVEL, level >= REGISTER_LEVEL);
+        let records_steps = read_command_level(&*reading.handle.view)? >= REGISTER_LEVEL;
         let answer = Some(api.disclose(call, &reading, Vec::new()).await?);
-        Ok(pb::ListSourcesResponse { answer, sources, is_enabled, records_steps })
+        Ok(pb::ListSourcesResponse { answer, sources, is_enabled: true, records_steps })
     }
 }
 

@@ -5,41 +5,23 @@ use std::{collections::BTreeMap, ops::Range};
 
 use alert_core::{
     alert::{AlertId, Label, Partition, Role, Sight},
-    pb::{self, statistics_service_server::StatisticsService},
+    pb,
     state::{
-        View,
-        catalogue::{self, AlertEvent, HitEvent},
+        View, catalogue,
+        catalogue::{AlertEvent, HitEvent},
         read_hit,
     },
 };
 use alert_runtime::{backend::Deadline, limits::PAGE_SCAN_TIME_MAX};
 use prost_types::Timestamp;
-use tonic::Request;
 
-use super::Reply;
 use crate::{
     admission::Class,
     errors::{ApiError, ApiResult},
-    pipeline::{
-        read::Reading,
-        redact::time_ms,
-        unary::{Api, Operate},
-        worker::Gone,
-    },
-    request::{call::Call, operations, operations::Operation},
+    pipeline::{api::Api, call::Call, read::Reading, redact::time_ms, unary::Operate, worker::Gone},
 };
 
-#[tonic::async_trait]
-impl StatisticsService for Api {
-    async fn report(&self, request: Request<pb::StatisticsRequest>) -> Reply<pb::StatisticsResponse> {
-        self.unary(request).await
-    }
-}
-
 impl Operate for pb::StatisticsRequest {
-    const OPERATION: &'static Operation = &operations::STATISTICS;
-    type Reply = pb::StatisticsResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let span = span(self)?;
         let reading = api.reading(call, self.read.as_ref()).await?;

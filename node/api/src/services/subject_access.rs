@@ -2,7 +2,7 @@
 
 use alert_core::{
     alert::AlertId,
-    pb::{self, subject_access_service_server::SubjectAccessService},
+    pb,
     search::held,
     state::{Hits, read_hit, scan_hits},
 };
@@ -11,10 +11,8 @@ use alert_runtime::{
     limits::{ANSWER_BYTES_MAX, PAGE_SCAN_TIME_MAX},
 };
 use prost::Message;
-use tonic::Request;
 
 use super::{
-    Reply,
     alerts::{Page, Room},
     search::parsed,
 };
@@ -22,27 +20,18 @@ use crate::{
     admission::Class,
     errors::{ApiError, ApiResult},
     pipeline::{
+        api::Api,
+        call::Call,
         read::Reading,
         redact::{given, info, parse_id},
-        unary::{Api, Operate},
+        unary::Operate,
         worker::Gone,
     },
-    request::{call::Call, operations, operations::Operation},
 };
 
 const QUERIES_MAX: usize = 16;
 
-#[tonic::async_trait]
-impl SubjectAccessService for Api {
-    async fn find(&self, request: Request<pb::SubjectAccessRequest>) -> Reply<pb::SubjectAccessResponse> {
-        self.unary(request).await
-    }
-}
-
 impl Operate for pb::SubjectAccessRequest {
-    const OPERATION: &'static Operation = &operations::FIND_SUBJECT;
-    type Reply = pb::SubjectAccessResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         if !(1..=QUERIES_MAX).contains(&self.queries.len()) {
             return Err(ApiError::field(
@@ -76,9 +65,6 @@ impl Operate for pb::SubjectAccessRequest {
 }
 
 impl Operate for pb::SubjectHitsRequest {
-    const OPERATION: &'static Operation = &operations::SUBJECT_HITS;
-    type Reply = pb::ListHitsResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let alert = parse_id("alert_id", &self.alert_id)?;
         let page = Page::open(api, call, 0, &self.page_token, alert.as_bytes())?;

@@ -2,33 +2,22 @@
 
 use alert_cluster_config::identity::{Issued, normal_serial};
 use alert_core::{
-    pb::{self, trust_service_server::TrustService},
+    pb,
     state::{Revoked, command::Command, read_revoked},
 };
-use alert_runtime::backend::AdminError;
-use tonic::Request;
+use alert_runtime::backend::{AdminError, Deadline};
 
-use super::Reply;
 use crate::{
     errors::{ApiError, ApiResult},
-    pipeline::unary::{Api, Operate},
-    request::{call::Call, operations, operations::Operation},
+    pipeline::{admin::Administer, api::Api, call::Call, unary::Operate},
 };
 
 const SERIAL_DIGITS_MAX: usize = 64;
 const ISSUER_BYTES_MAX: usize = 1024;
 
-#[tonic::async_trait]
-impl TrustService for Api {
-    async fn revoke(&self, request: Request<pb::RevokeCertificateRequest>) -> Reply<pb::RevokedCertificates> {
-        self.unary(request).await
-    }
-
-    async fn list(&self, request: Request<pb::ListRevocationsRequest>) -> Reply<pb::RevokedCertificates> {
-        self.administer(&operations::LIST_REVOCATIONS, request, |admin, _, _| async {
-            Ok(listed(admin.enforced_revocations()))
-        })
-        .await
+impl Administer for pb::ListRevocationsRequest {
+    async fn administer(self, api: &Api, _: Deadline) -> Result<Self::Reply, AdminError> {
+        Ok(listed(api.admin().enforced_revocations()))
     }
 }
 
@@ -38,9 +27,6 @@ fn listed(revoked: Revoked) -> pb::RevokedCertificates {
 }
 
 impl Operate for pb::RevokeCertificateRequest {
-    const OPERATION: &'static Operation = &operations::REVOKE_CERTIFICATE;
-    type Reply = pb::RevokedCertificates;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let pb::RevokedCertificate { serial, issuer } = self.certificate.clone().unwrap_or_default();
         let serial = normal_serial(&serial)

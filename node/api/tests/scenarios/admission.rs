@@ -2,10 +2,7 @@
 
 use std::time::Duration;
 
-use alert_api::{
-    AdmissionLimits, ApiOptions, detail_of,
-    internal::{Account, Class},
-};
+use alert_api::{Account, AdmissionLimits, ApiOptions, Class, detail_of};
 use alert_core::{alert::Role, pb};
 use alert_runtime::backend::Deadline;
 use futures::{FutureExt, StreamExt};

@@ -1,13 +1,13 @@
 //! Attachments: stored in chunks, and returned according to the reader's rights.
 
-use alert_api::internal::AnswerStream;
+use alert_api::AnswerStream;
 use alert_core::{
     alert::{
         Caller, Role,
         attachment::{hash_of, hash_text},
     },
     limits::ATTACHMENT_CHUNK_BYTES,
-    pb::{self, alert_service_server::AlertService, feed_service_server::FeedService},
+    pb,
     state::command::Command,
 };
 use futures::StreamExt;
@@ -152,7 +152,7 @@ async fn content_stops_flowing_once_its_alert_is_cancelled_or_the_agreement_susp
             content_hash,
             ..Default::default()
         };
-        let mut parts = world.api.get_attachment(call(partner(), request)).await.unwrap().into_inner();
+        let mut parts = world.api.call(call(partner(), request)).await.unwrap().into_inner();
         assert!(parts.next().await.unwrap().unwrap().reference.is_some());
         assert_eq!(parts.next().await.unwrap().unwrap().chunk.len(), ATTACHMENT_CHUNK_BYTES);
         if cancelled {
@@ -173,7 +173,7 @@ async fn content_stops_flowing_at_a_node_that_cannot_prove_its_state_young() {
     bureau.put_attachment(tokio_stream::iter(upload(1, &id, &photo(), &photo()))).await.unwrap();
     let content_hash = hash_text(&hash_of(&photo()));
     let request = pb::GetAttachmentRequest { context: context(), alert_id: id, content_hash, ..Default::default() };
-    let mut parts = world.api.get_attachment(call(nca(), request)).await.unwrap().into_inner();
+    let mut parts = world.api.call(call(nca(), request)).await.unwrap().into_inner();
     parts.next().await.unwrap().unwrap();
     parts.next().await.unwrap().unwrap();
     *world.store.staleness.lock() = Some(std::time::Duration::from_millis(1100));
@@ -188,7 +188,7 @@ async fn follow(
     cursor: Vec<u8>,
 ) -> AnswerStream<pb::WatchResponse> {
     let watch = pb::WatchRequest { context, cursor, ..Default::default() };
-    world.api.watch(stream(viewer, watch)).await.unwrap().into_inner()
+    world.api.call(stream(viewer, watch)).await.unwrap().into_inner()
 }
 
 /// Alert and version of the next upserts.

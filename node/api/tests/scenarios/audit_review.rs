@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use alert_api::internal::{ApiResult, OfficerPolicy, Verified};
+use alert_api::{ApiResult, OfficerPolicy, Verified};
 use alert_audit::completeness::Gap;
 use alert_runtime::backend::BoxFuture;
 

@@ -5,10 +5,7 @@ use std::{
     time::Duration,
 };
 
-use alert_api::{
-    AdmissionLimits, ApiOptions,
-    internal::{Account, Admission, Class},
-};
+use alert_api::{Account, Admission, AdmissionLimits, ApiOptions, Class};
 use alert_runtime::{backend::Deadline, limits::BATCH_IDLE_TIMEOUT};
 use futures::{FutureExt, StreamExt, future::join_all, stream};
 use tonic::Streaming;

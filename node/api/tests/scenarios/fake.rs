@@ -13,8 +13,8 @@ use alert_api::Api;
 use alert_core::{
     pb,
     state::{
-        Caches, MemoryView, Meta, apply,
-        command::{Answer, Batch, Proposal},
+        Caches, FLOOR_LEVEL, MemoryView, Meta, apply,
+        command::{Answer, Batch, Command, Proposal},
         founding_for,
     },
 };
@@ -43,11 +43,12 @@ impl Default for Replicated {
 }
 
 impl Replicated {
-    /// A cluster that was founded, and nothing more.
+    /// A cluster that was founded at the lowest feature version.
     pub fn of(home: &str) -> Self {
         let (mut view, mut caches) = (MemoryView::default(), Caches::default());
-        let founding = Proposal { caller: None, request: None, rules_revision: 0, command: founding_for(home) };
-        let batch = Batch { proposed_at_ms: 0, proposals: vec![founding] };
+        let proposal = |command| Proposal { caller: None, request: None, rules_revision: 0, command };
+        let proposals = [Command::Enable { level: FLOOR_LEVEL }, founding_for(home)].map(proposal).into();
+        let batch = Batch { proposed_at_ms: 0, proposals };
         view.write(apply(&view, &mut caches, &[batch]).unwrap().writes);
         Self { state: Mutex::new((view, caches)) }
     }
@@ -218,20 +219,6 @@ impl Store for FakeStore {
                 without_quorum,
             })
         })
-    }
-
-    fn has_groups(&self) -> bool {
-        let level = alert_core::state::read_command_level(&self.replicated.state.lock().0).unwrap();
-        level >= alert_core::state::command::Command::Group { commands: Vec::new() }.level()
-    }
-
-    fn has_runs(&self) -> bool {
-        alert_core::state::read_command_level(&self.replicated.state.lock().0).unwrap() >= alert_core::state::RUNS_LEVEL
-    }
-
-    fn has_outbox(&self) -> bool {
-        alert_core::state::read_command_level(&self.replicated.state.lock().0).unwrap()
-            >= alert_core::state::OUTBOX_LEVEL
     }
 
     fn leadership(&self) -> watch::Receiver<Leadership> {

@@ -2,7 +2,7 @@
 
 use std::{sync::atomic::Ordering, time::Duration};
 
-use alert_api::internal::Class;
+use alert_api::Class;
 use alert_proto::Gap;
 use alert_runtime::backend::Level;
 use futures::future::join_all;

@@ -6,11 +6,7 @@ mod openapi;
 
 use std::{io, sync::atomic::Ordering, time::Duration};
 
-use alert_api::{
-    ApiOptions,
-    internal::{Class, http::Verdicts},
-    serve_http_with,
-};
+use alert_api::{ApiOptions, Class};
 use alert_core::{
     alert::{Caller, Role},
     pb,
@@ -45,9 +41,6 @@ use super::{
     world::{MemoryListener, accepted},
 };
 use crate::http::contracts::assert_valid;
-
-/// The system that gets no verdicts.
-const OLD_SYSTEM: &str = "client-of-0-2-0";
 
 /// The HTTP port of a node.
 struct Port {
@@ -90,14 +83,9 @@ impl Reply {
 impl Port {
     fn of(world: &World) -> Self {
         let (connect, connections) = mpsc::unbounded_channel();
-        let omit_verdict = format!("*/*/{OLD_SYSTEM}").parse().unwrap();
         Self {
             connect,
-            served: tokio::spawn(serve_http_with(
-                world.api.clone(),
-                Box::new(MemoryListener(connections)),
-                omit_verdict,
-            )),
+            served: tokio::spawn(alert_api::http::serve(world.api.clone(), Box::new(MemoryListener(connections)))),
         }
     }
 
@@ -115,10 +103,9 @@ impl Port {
     }
 
     async fn send(&self, caller: Caller, request: request::Builder, body: impl ToString) -> Reply {
-        let verdicts = if caller.system == OLD_SYSTEM { Verdicts::Omitted } else { Verdicts::Included };
         let path = request.uri_ref().unwrap().path().to_owned();
         let reply = Reply::read(self.start(caller, request, body.to_string()).await).await;
-        assert_valid(verdicts, &path, reply.status, std::slice::from_ref(&reply.body));
+        assert_valid(&path, reply.status, std::slice::from_ref(&reply.body));
         reply
     }
 
@@ -187,18 +174,15 @@ async fn an_alert_is_created_found_read_updated_reported_and_cancelled_through_a
 }
 
 #[tokio::test]
-async fn only_the_listed_callers_get_results_without_a_verdict() {
+async fn every_search_result_has_a_verdict() {
     let world = World::new();
     let id = world.create(1, "arrest");
     let port = Port::of(&world);
-    for (caller, verdict) in [(Caller { system: OLD_SYSTEM.into(), ..nca() }, None), (nca(), Some(json!("CANDIDATES")))]
-    {
-        let one = port.post(caller.clone(), "/v1/search", search(context())).await.ok();
-        let many = port.post(caller, "/v1/search/batch", batch(40)).await.ok();
-        for result in answers(&many).into_iter().chain([&one]) {
-            assert_eq!(result["sources"][0]["candidates"][0]["alertId"], id);
-            assert_eq!((result.get("verdict"), result.get("reasons").is_some()), (verdict.as_ref(), verdict.is_some()));
-        }
+    let one = port.post(nca(), "/v1/search", search(context())).await.ok();
+    let many = port.post(nca(), "/v1/search/batch", batch(40)).await.ok();
+    for result in answers(&many).into_iter().chain([&one]) {
+        assert_eq!(result["sources"][0]["candidates"][0]["alertId"], id);
+        assert_eq!((&result["verdict"], &result["reasons"]), (&json!("CANDIDATES"), &json!([])));
     }
 }
 

@@ -6,7 +6,7 @@ use std::{
     time::Duration,
 };
 
-use alert_api::{detail_of, internal::AnswerStream};
+use alert_api::{AnswerStream, detail_of};
 use alert_core::{
     alert::{Caller, Role},
     pb::{

@@ -9,17 +9,12 @@ use std::{
     time::Duration,
 };
 
-use alert_api::{
-    AdmissionLimits, ApiOptions, detail_of,
-    internal::{Call, Class, Frame, operations},
-};
+use alert_api::{AdmissionLimits, ApiOptions, Call, Class, Frame, detail_of};
 use alert_core::{
     alert::Caller,
-    pb::{
-        multiplex_service_client::MultiplexServiceClient,
-        search_service_client::SearchServiceClient,
-        {self},
-    },
+    operations::Declared,
+    pb,
+    pb::{multiplex_service_client::MultiplexServiceClient, search_service_client::SearchServiceClient},
 };
 use alert_proto::Unary;
 use alert_runtime::{
@@ -345,7 +340,7 @@ async fn every_result_for_a_partner_is_padded_from_the_arrival_of_its_frame() {
     let arrived = Instant::now();
     sleep(ANSWER_STEP / 2).await;
     let peer = ForwardedCaller { caller: partner(), certificate_serial: String::new() };
-    let mut call = Call::enter(&operations::SEARCH, peer, arrived, &mut search(under("fr-1"))).unwrap();
+    let mut call = Call::enter(pb::SearchRequest::OPERATION, peer, arrived, &mut search(under("fr-1"))).unwrap();
     call.frame = Some(Arc::new(Frame::new(arrived, arrived)));
     assert_eq!(call.next_step(), arrived + ANSWER_STEP);
 }

@@ -9,7 +9,8 @@ use alert_core::{
         time::{add_months, from_ms},
     },
     limits::SEARCH_BYTES_MAX,
-    pb::{self, alert_service_server::AlertService, audit_service_client::AuditServiceClient},
+    pb,
+    pb::audit_service_client::AuditServiceClient,
     state::command::{Command, Proposal},
 };
 use alert_runtime::{
@@ -561,7 +562,7 @@ async fn a_deadline_is_kept_while_the_audit_log_hangs_whether_the_call_is_answer
         let mut request = super::calls::call(nca(), request);
         request.set_timeout(Duration::from_millis(300));
         let asked = tokio::time::Instant::now();
-        assert_eq!(refusal_code(world.api.get(request).await), expected);
+        assert_eq!(refusal_code(world.api.call(request).await), expected);
         assert!(asked.elapsed() <= Duration::from_millis(300), "{expected}: {:?}", asked.elapsed());
     }
 }

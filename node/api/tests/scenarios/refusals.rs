@@ -1,8 +1,9 @@
 //! Every rejection has an error code and a clear message.
 
-use alert_api::{detail_of, internal::operations::ALL};
+use alert_api::detail_of;
 use alert_core::{
     alert::{Role, RuleSet},
+    operations::ALL,
     pb::{
         self, audit_service_client::AuditServiceClient, cluster_service_client::ClusterServiceClient,
         feed_service_client::FeedServiceClient, rule_service_client::RuleServiceClient,

@@ -2,8 +2,10 @@
 
 use std::{env, fs};
 
-use alert_api::internal::operations::{ALL, Kind, Operation};
-use alert_core::alert::Role;
+use alert_core::{
+    alert::Role,
+    operations::{ALL, Kind, Operation},
+};
 use serde_json::json;
 
 const FILE: &str = "../../cluster-config/deploy/grpc-service-config.json";

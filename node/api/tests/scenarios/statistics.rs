@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use alert_api::internal::{Call, Counter, Gone, operations};
-use alert_core::{alert::AlertId, pb, state::command::Command};
+use alert_api::{Call, Counter, Gone};
+use alert_core::{alert::AlertId, operations::Declared, pb, state::command::Command};
 use alert_runtime::backend::{Deadline, ForwardedCaller};
 use prost::Message;
 
@@ -23,7 +23,7 @@ async fn a_count_of_many_turns_counts_everything_once() {
     let mut request = pb::StatisticsRequest { context: context(), ..Default::default() };
     let peer = ForwardedCaller { caller: nca(), certificate_serial: String::new() };
     let soon = Deadline::now() + Duration::from_secs(60);
-    let call = Call::enter(&operations::STATISTICS, peer, soon, &mut request).unwrap();
+    let call = Call::enter(pb::StatisticsRequest::OPERATION, peer, soon, &mut request).unwrap();
     let reading = world.api.reading(&call, None).await.unwrap();
 
     let mut counter = Counter::new(world.api.clone(), reading, Some(0..u64::MAX));

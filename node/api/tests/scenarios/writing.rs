@@ -324,7 +324,7 @@ async fn whoever_submits_an_alert_does_not_approve_it() {
 
 #[tokio::test]
 async fn only_a_current_node_refuses_a_verified_review_for_its_feature_version() {
-    use alert_api::internal::{ApiResult, OfficerPolicy, Verified};
+    use alert_api::{ApiResult, OfficerPolicy, Verified};
     struct Everybody;
     impl OfficerPolicy for Everybody {
         fn verify<'a>(
@@ -354,7 +354,7 @@ async fn only_a_current_node_refuses_a_verified_review_for_its_feature_version()
 async fn neither_a_machine_nor_a_name_from_another_application_is_a_second_officer() {
     use std::sync::Arc;
 
-    use alert_api::internal::{ApiResult, OfficerPolicy, Verified};
+    use alert_api::{ApiResult, OfficerPolicy, Verified};
     /// Accepts the token `NAME@APPLICATION`.
     struct Pairwise;
     impl OfficerPolicy for Pairwise {

@@ -5,8 +5,7 @@ use std::collections::{BTreeMap, HashSet};
 
 use prost::Message;
 
-use super::committed;
-use super::intent::remove_completed;
+use super::{committed, intent::remove_completed};
 use crate::{pb, time::field_ms};
 
 /// What makes two records attempts of one question: who asked what, for whom and why, under which id. The messages of a stream

@@ -1,7 +1,5 @@
 //! Extracts the searchable numbers of an alert.
 
-use crate::pb;
-
 use super::{
     Normaliser,
     normalise::{
@@ -10,6 +8,7 @@ use super::{
         parts::{self, PARTS_MAX, Part},
     },
 };
+use crate::pb;
 
 /// One number of an alert, in its normalised form.
 #[derive(Debug, Clone, PartialEq, Eq)]

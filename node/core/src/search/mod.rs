@@ -29,7 +29,6 @@ pub mod names;
 pub mod normalise;
 mod priority;
 pub mod query;
-#[doc(hidden)]
 pub mod recheck;
 mod run;
 pub mod score;
@@ -43,7 +42,6 @@ pub use alert_proto::Grade;
 pub use duplicates::duplicates;
 pub use identifier::identifiers;
 // For micro-benchmarks alone.
-#[doc(hidden)]
 pub use leg::person::Plan;
 pub use run::{Batch, Found, SearchAnswer, SearchLimits, run};
 pub use session::{Counters, LabelSource};

@@ -103,7 +103,6 @@ pub fn read_audit_anchors(view: &dyn View, node_id: u64) -> Result<Vec<Anchor>, 
 }
 
 /// The oldest of [`read_audit_anchors`].
-#[doc(hidden)]
 pub fn read_first_audit_anchor(view: &dyn View, node_id: u64) -> Result<Option<Anchor>, ViewError> {
     let mut first = None;
     scan_prefix(view, Family::Sys, &kept_prefix(node_id), |_, value| {

@@ -41,7 +41,6 @@ pub struct Proposal {
 
 impl Proposal {
     /// Proposals with the same effect, none of which is prepared or a group.
-    #[doc(hidden)]
     pub fn into_plain(self) -> Vec<Self> {
         let Self { caller, request, rules_revision, command } = self;
         command
@@ -303,13 +302,11 @@ impl Command {
     }
 
     /// The commands of a group, or else this one. Each gets an answer.
-    #[doc(hidden)]
     pub fn members(&self) -> &[Self] {
         if let Self::Group { commands } = self.bare() { commands } else { std::slice::from_ref(self) }
     }
 
     /// The first of [`Self::members`], bare. All are of its kind.
-    #[doc(hidden)]
     pub fn kind(&self) -> &Self {
         self.members().first().unwrap_or(self).bare()
     }

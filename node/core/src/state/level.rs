@@ -20,6 +20,9 @@ use crate::{
 
 /// The highest level that this release knows.
 pub const COMMAND_LEVEL: u32 = 6;
+/// The lowest level at which a cluster serves calls: that of release 0.5.0. `apply` still knows every earlier one,
+/// because a restore replays old logs.
+pub const FLOOR_LEVEL: u32 = 5;
 /// The feature version that introduced received sources, purge deadlines and the count of late changes.
 pub const AGREEMENT_DUTIES_LEVEL: u32 = 2;
 /// The feature version that introduced source records.

@@ -8,12 +8,9 @@
 
 mod alerts;
 mod apply;
-#[doc(hidden)]
 pub mod approval;
 mod audit;
-#[doc(hidden)]
 pub mod audit_review;
-#[doc(hidden)]
 pub mod callers;
 pub mod catalogue;
 pub mod command;
@@ -34,30 +31,25 @@ mod meta;
 mod migration;
 mod origin;
 pub mod outbox;
-#[doc(hidden)]
 pub mod prepared;
 pub mod preview;
 mod purposes;
 mod quota;
 pub mod register;
-#[doc(hidden)]
 pub mod repeat;
 mod requests;
 mod restrictions;
 mod revocations;
-#[doc(hidden)]
 pub mod rewind;
 mod rules;
 pub mod runs;
 mod sharing;
-#[doc(hidden)]
 pub mod sites;
 mod stores;
 mod submitters;
 #[cfg(test)]
 mod tests;
 mod view;
-#[doc(hidden)]
 pub mod warnings;
 mod writer;
 
@@ -88,8 +80,8 @@ pub use hash_check::{Divergence, HashMark, is_hash_in_doubt, read_divergence, re
 pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser_in_force};
 pub use level::{
     AGREEMENT_DUTIES_LEVEL, APPROVAL_LEVEL, AUDIT_REVIEW_LEVEL, CALLERS_LEVEL, CLUSTER_QUOTA_LEVEL, COMMAND_LEVEL,
-    EXCHANGE_LEVEL, OUTBOX_LEVEL, OWNERS_RECORD_LEVEL, REGISTER_LEVEL, RESTRICTIONS_LEVEL, REVERT_LEVEL, RUNS_LEVEL,
-    SITES_LEVEL, SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL, WARNINGS_LEVEL, read_command_level,
+    EXCHANGE_LEVEL, FLOOR_LEVEL, OUTBOX_LEVEL, OWNERS_RECORD_LEVEL, REGISTER_LEVEL, RESTRICTIONS_LEVEL, REVERT_LEVEL,
+    RUNS_LEVEL, SITES_LEVEL, SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL, WARNINGS_LEVEL, read_command_level,
 };
 pub use loss::{Loss, has_changed_after, read_loss};
 pub use meta::Meta;

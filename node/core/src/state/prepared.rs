@@ -25,7 +25,7 @@ use crate::{
         sections,
         time::{field_ms, from_ms},
     },
-    mutants::NamedMutant,
+    mutants::Mutant,
     pb,
     search::{
         Normaliser,
@@ -190,7 +190,7 @@ impl Prepared {
         let tail = Tail { priority: self.priority, created_at_ms: now_ms, id };
         let placement = Placement { partition: label.partition, label: label_id, tail };
         self.index.emit(placement, &mut |family, key, value| writer.insert(family, key, value));
-        if !NamedMutant::PREPARED_NEVER_EXPIRES.is_planted() {
+        if !Mutant::PreparedNeverExpires.is_planted() {
             writer.insert(Family::Expiry, family::due(expires_at_ms, Due::Expire, id), Vec::new());
         }
         *writer.meta.alerts_by_state.entry(state).or_default() += 1;

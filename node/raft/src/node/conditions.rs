@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use alert_core::{
-    mutants::NamedMutant,
+    mutants::Mutant,
     state::{is_hash_in_doubt, read_loss, sites::read_sites},
 };
 use alert_runtime::{backend::Store, health::Condition, limits::CUT_OFF_AFTER};
@@ -17,7 +17,6 @@ const SKEW_MAX_MS: u64 = 1000;
 
 impl RaftNode {
     /// `serves_without_quorum`: the policy lets a cut-off node answer some callers.
-    #[doc(hidden)]
     pub fn detect_conditions(&self, serves_without_quorum: bool) {
         let (health, peers, membership) = (self.health(), self.peers(), self.view().membership());
         // A diverged node must live until it has marked its disk and reported its loss.
@@ -33,7 +32,7 @@ impl RaftNode {
                 .read()
                 .is_ok_and(|view| read_sites(&view).is_ok_and(|it| it.demoted.contains(&self.id())))
         };
-        let waits = waits && !is_demoted() && !NamedMutant::READY_BEFORE_VOTING.is_planted();
+        let waits = waits && !is_demoted() && !Mutant::ReadyBeforeVoting.is_planted();
         health.set(Condition::AwaitsPromotion, waits.then_some("this node was added as a voter, but does not vote"));
 
         let (leader, term) = (self.view().leader_id(), self.0.raft.metrics().borrow_watched().current_term);
@@ -89,7 +88,6 @@ impl RaftNode {
     }
 
     /// True if this node's log or a member says that it was removed.
-    #[doc(hidden)]
     pub fn was_removed(&self) -> bool {
         let refusal = crate::transport::handshake::HelloError::Removed { node_id: self.id() }.to_string();
         let used =
@@ -107,7 +105,6 @@ impl RaftNode {
     }
 
     /// True if a read would be served now, and a quorum has lately confirmed the leader.
-    #[doc(hidden)]
     pub fn is_serving(&self) -> bool {
         self.0.reads.check_ready().is_ok() && !self.0.pump.without_quorum()
     }

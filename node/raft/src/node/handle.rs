@@ -41,88 +41,72 @@ impl RaftNode {
         &self.0.options.health
     }
 
-    #[doc(hidden)]
     pub fn id(&self) -> NodeId {
         self.0.options.node_id
     }
 
-    #[doc(hidden)]
     pub fn options(&self) -> &RaftOptions {
         &self.0.options
     }
 
-    #[doc(hidden)]
     pub fn host(&self) -> &Host {
         &self.0.host
     }
 
-    #[doc(hidden)]
     pub fn storage(&self) -> &Storage {
         &self.0.storage
     }
 
-    #[doc(hidden)]
     pub fn view(&self) -> &Arc<ClusterView> {
         &self.0.cluster
     }
 
-    #[doc(hidden)]
     pub fn peers(&self) -> &Peers {
         &self.0.peers
     }
 
-    #[doc(hidden)]
     pub fn hello(&self) -> &Hello {
         &self.0.hello
     }
 
-    #[doc(hidden)]
     pub fn changes(&self) -> &MembershipChanges {
         &self.0.changes
     }
 
-    #[doc(hidden)]
     pub fn transfers(&self) -> &Transfers {
         &self.0.transfers
     }
 
-    #[doc(hidden)]
     pub fn proposer(&self) -> &Proposer {
         &self.0.proposer
     }
 
-    #[doc(hidden)]
     pub fn metrics(&self) -> RaftMetrics<TypeConfig> {
         self.0.raft.metrics().borrow_watched().clone()
     }
 
     /// The newest state, even if the node does not serve it.
-    #[doc(hidden)]
     pub fn newest(&self) -> Result<ReadHandle, ReadError> {
         self.0.reads.newest()
     }
 
     /// The newest state, if the node serves reads.
-    #[doc(hidden)]
     pub fn served(&self) -> Result<ReadHandle, ReadError> {
         self.0.reads.check_ready()?;
         self.newest()
     }
 
     /// The newest state, if the node may serve it to a caller that accepts its age.
-    #[doc(hidden)]
     pub fn unconfirmed(&self) -> Result<ReadHandle, ReadError> {
         self.0.reads.unconfirmed()
     }
 
     /// True while the node has no vote and no log.
-    #[doc(hidden)]
     pub async fn is_empty(&self) -> bool {
         matches!(self.0.raft.is_initialized().await, Ok(false))
     }
 
     /// Writes the first membership. Returns false if the node is not empty.
-    #[doc(hidden)]
     pub async fn bootstrap(&self, members: BTreeMap<NodeId, Node>) -> Result<bool, String> {
         match self.0.raft.initialize(members).await {
             Ok(()) => self.0.hello.set_pristine(false),
@@ -133,13 +117,11 @@ impl RaftNode {
     }
 
     /// Has no effect while a snapshot is being built.
-    #[doc(hidden)]
     pub async fn request_snapshot(&self) -> Result<(), String> {
         self.0.raft.trigger().snapshot().await.map_err(|error| error.to_string())
     }
 
     /// Stops voting and replicating. The connections to the peers stay open.
-    #[doc(hidden)]
     pub async fn leave_consensus(&self) {
         if let Err(error) = self.0.raft.shutdown().await {
             tracing::warn!(%error, "consensus did not shut down cleanly");
@@ -147,20 +129,17 @@ impl RaftNode {
     }
 
     /// The ids of the other members, including learners.
-    #[doc(hidden)]
     pub fn other_members(&self) -> Vec<NodeId> {
         self.view().membership().nodes().map(|(id, _)| *id).filter(|id| *id != self.id()).collect()
     }
 
     /// Pings every other member now; `None` for one that does not answer.
-    #[doc(hidden)]
     pub async fn pongs(&self) -> Vec<(NodeId, Option<pb::PeerPong>)> {
         let limit = |id| self.options().timings.election_max + 2 * self.peers().round_trip(id);
         join_all(self.other_members().into_iter().map(async |id| (id, self.peers().ping(id, limit(id)).await))).await
     }
 
     /// Reads `what` from the newest state for a background task, and logs a failure.
-    #[doc(hidden)]
     pub async fn inspect<T: Send + 'static>(
         &self,
         what: &'static str,
@@ -172,7 +151,6 @@ impl RaftNode {
     }
 
     /// Proposes `what` for a background task. Returns `None` unless it is known to be applied, and logs why.
-    #[doc(hidden)]
     pub async fn commit(&self, what: &'static str, command: Command) -> Option<()> {
         match self.propose(store_proposal(command), Deadline::now() + PROPOSAL_TIMEOUT).await {
             Ok(Ok(_)) => return Some(()),

@@ -11,7 +11,6 @@ use crate::{
     transport::clocks::VoterClocks,
 };
 
-#[doc(hidden)]
 impl RaftNode {
     pub fn consensus(&self) -> &Consensus {
         &self.0.raft

@@ -75,7 +75,6 @@ impl RaftNode {
     ///
     /// # Errors
     /// The server could not be set up.
-    #[doc(hidden)]
     pub fn serve(
         &self,
         listener: Box<dyn Listener>,

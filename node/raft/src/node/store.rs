@@ -3,7 +3,7 @@
 use alert_core::{
     pb,
     search::Normalisers,
-    state::command::{Answer, Command, Proposal},
+    state::command::{Answer, Proposal},
 };
 use alert_runtime::{
     backend::{
@@ -32,10 +32,6 @@ impl Store for RaftNode {
         Box::pin(self.0.reads.read(level, deadline))
     }
 
-    fn has_groups(&self) -> bool {
-        self.0.proposer.takes(&Command::Group { commands: Vec::new() })
-    }
-
     fn propose_group(
         &self,
         proposal: Proposal,
@@ -45,14 +41,6 @@ impl Store for RaftNode {
             return Box::pin(async { Err(ProposeError::NoLeader) });
         }
         Box::pin(self.0.proposer.propose_group(proposal, deadline))
-    }
-
-    fn has_runs(&self) -> bool {
-        self.0.proposer.takes(&Command::PutChangeLimit { alerts: 0 })
-    }
-
-    fn has_outbox(&self) -> bool {
-        self.0.proposer.takes(&Command::TrimOutbox { before: Default::default() })
     }
 
     fn leadership(&self) -> watch::Receiver<Leadership> {

@@ -9,7 +9,7 @@
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
-use alert_core::mutants::{Mutant, NamedMutant};
+use alert_core::mutants::Mutant;
 use alert_storage::types::{NodeId, StoredMembership, Vote};
 use futures::{
     FutureExt, StreamExt,
@@ -71,7 +71,7 @@ pub async fn by_follower(raft: &Consensus, follower: NodeId, headers: &MetadataM
     let term: u64 = headers.get(TERM_HEADER)?.to_str().ok()?.parse().ok()?;
     let read = Unconfirmed::read(raft).await.ok()?;
     let is_confirmed = read.vote.leader_id.term == term && read.is_quorum(&[follower]);
-    (is_confirmed || NamedMutant::ANY_FOLLOWER_CONFIRMS.is_planted()).then_some(read.index)
+    (is_confirmed || Mutant::AnyFollowerConfirms.is_planted()).then_some(read.index)
 }
 
 /// Confirms read indexes by rounds of heartbeats, which may overlap.

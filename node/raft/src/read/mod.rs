@@ -1,6 +1,5 @@
 //! Serves reads at every level from this node's own state, on leader, follower and learner alike.
 
-#[doc(hidden)]
 pub mod confirm;
 pub mod freshness;
 pub mod prober;

@@ -36,7 +36,6 @@ pub trait Prober: Send + Sync + 'static {
     fn probe(&self, patience: Duration) -> BoxFuture<'static, Result<u64, String>>;
 
     /// True if requests cross a port's link.
-    #[doc(hidden)]
     fn is_port(&self) -> bool {
         false
     }

@@ -74,7 +74,6 @@ pub(crate) fn wants_vote(files: &dyn FileSystem, directory: &DataDirectory) -> b
 }
 
 /// Stores the answer of [`wants_vote`]. Blocks.
-#[doc(hidden)]
 pub fn store_wants_vote(files: &dyn FileSystem, directory: &DataDirectory, votes: bool) -> Result<(), String> {
     let file = directory.log_root().join(JOINED_AS);
     replace_file(files, &file, if votes { VOTER } else { LEARNER })

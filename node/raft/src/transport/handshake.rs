@@ -17,7 +17,7 @@ use std::{
     time::Duration,
 };
 
-use alert_core::{mutants::Mutant, pb::RaftHello};
+use alert_core::{mutants::Mutant, pb::RaftHello, state::FLOOR_LEVEL};
 use alert_runtime::health::{Condition, Health};
 use alert_storage::{
     records::LogIdRecord,
@@ -75,6 +75,23 @@ pub enum HelloError {
          {WIRE_VERSION_MAX}: upgrade the node with the older release"
     )]
     OtherProtocol { node_id: NodeId, oldest: u32, newest: u32 },
+    #[error(
+        "node {node_id} runs a release before 0.5.0: upgrade through 0.5.0, or stop every node and start them all with \
+         this release; see {FLOOR_ADVICE}"
+    )]
+    BelowFloor { node_id: NodeId },
+}
+
+/// The page about releases before 0.5.0.
+pub const FLOOR_ADVICE: &str = "docs/upgrading.md#from-a-release-before-050";
+
+/// The highest feature version of the node that answered a handshake with `headers`.
+///
+/// # Errors
+/// Its release is below the floor.
+pub fn supported_level(node_id: NodeId, headers: &MetadataMap) -> Result<u32, HelloError> {
+    let level = headers.get(wire::FEATURE_VERSION_HEADER).and_then(|value| value.to_str().ok()?.parse().ok());
+    level.filter(|level| *level >= FLOOR_LEVEL).ok_or(HelloError::BelowFloor { node_id })
 }
 
 /// What is known of logs.
@@ -357,6 +374,10 @@ impl Hello {
                 ours: self.cluster_id.clone(),
             });
         }
+        // A node that holds its feature version announces 0. It is refused when this node calls it.
+        if (1..FLOOR_LEVEL).contains(&hello.command_level) {
+            return Err(HelloError::BelowFloor { node_id: hello.node_id });
+        }
         wire_version(hello).map(drop)
     }
 }
@@ -439,6 +460,20 @@ mod tests {
         assert_eq!(one.check_answer(&one.say(2, ""), &answer), Ok(()));
         assert!(answer.pristine);
         assert!(!one.say(2, "").pristine, "a member is not empty");
+    }
+
+    #[test]
+    fn a_release_below_the_floor_is_refused_with_the_remedy() {
+        let (one, two) = (node(1, "one", &[]), node(2, "two", &[]));
+        let announcing = |command_level| one.check_caller(&RaftHello { command_level, ..two.say(1, "one") }, 2);
+        assert_eq!([announcing(0), announcing(5)], [Ok(()), Ok(())]);
+        assert!(announcing(4).unwrap_err().to_string().contains("upgrade through 0.5.0"));
+        let mut headers = MetadataMap::new();
+        assert_eq!(supported_level(2, &headers), Err(HelloError::BelowFloor { node_id: 2 }));
+        for (level, is_supported) in [(4u32, false), (5, true), (99, true)] {
+            headers.insert(wire::FEATURE_VERSION_HEADER, level.into());
+            assert_eq!(supported_level(2, &headers).ok(), is_supported.then_some(level));
+        }
     }
 
     #[test]

@@ -13,7 +13,7 @@ use alert_core::pb::{self, peer_link_service_client::PeerLinkServiceClient};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep, timeout_at};
-use tonic::{Code, Streaming};
+use tonic::Streaming;
 
 use super::{channel::Channel, held::Held, wire};
 
@@ -33,18 +33,14 @@ pub struct Measured {
     /// `None` from a release before 0.3.0.
     pub condition: Option<pb::PeerCondition>,
     /// `None` from a release before 0.4.0.
-    #[doc(hidden)]
     pub offer: Option<Offer>,
-    #[doc(hidden)]
     pub wants_to_stop: bool,
     /// It has searches of older data to check again.
-    #[doc(hidden)]
     pub awaits_recheck: bool,
 }
 
 /// The members with which a node's link is broken.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct Links {
     /// A connection is down, or pings get no answer.
     pub disconnected: BTreeSet<u64>,
@@ -80,7 +76,6 @@ pub(crate) const STOP_HEADER: &str = "alertstore-stop-bin";
 
 /// What a node's conditions say about leading. Lower is better.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[doc(hidden)]
 pub enum Fitness {
     Fit,
     Impaired,
@@ -91,7 +86,6 @@ pub enum Fitness {
 
 /// How good a leader a node would be.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct Offer {
     pub fitness: Fitness,
     /// Of a write under its leadership; `None` if it is not known.
@@ -100,11 +94,7 @@ pub struct Offer {
 
 pub(super) async fn ping_once(client: &mut PeerLinkServiceClient<Channel>) -> Option<(pb::PeerPong, Heard)> {
     let sent_at = Instant::now();
-    let (headers, pong, _) = match client.ping(pb::PeerPing {}).await {
-        Ok(pong) => pong.into_parts(),
-        // The refusal of an older release takes one round trip too.
-        Err(status) => (status.code() == Code::Unimplemented).then(Default::default)?,
-    };
+    let (headers, pong, _) = client.ping(pb::PeerPing {}).await.ok()?.into_parts();
     let leader_latency = pong.leader_latency_us.map(Duration::from_micros);
     let measured = Measured {
         round_trip: sent_at.elapsed(),

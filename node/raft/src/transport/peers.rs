@@ -34,7 +34,6 @@ use super::{
         Heard, Links, Measured, Progress, Reports, {self},
     },
     ports,
-    wire::FEATURE_VERSION_HEADER,
 };
 use crate::{
     limits::{DIAL_PAUSE, RAFT_MESSAGE_BYTES_MAX},
@@ -233,7 +232,6 @@ impl Peers {
     }
 
     /// A client on the [`ConnectionKind::Forward`] connection. It waits as [`Self::connection`] does.
-    #[doc(hidden)]
     pub async fn client(&self, node_id: NodeId, wait: Duration) -> Result<RaftServiceClient<Channel>, String> {
         let connection = self.connection(node_id, ConnectionKind::Forward, wait).await;
         Ok(connection.map_err(|error| error.to_string())?.client())
@@ -273,13 +271,11 @@ impl Peers {
     }
 
     /// The broken links that a peer has reported.
-    #[doc(hidden)]
     pub fn links_of(&self, node_id: NodeId) -> Option<Links> {
         self.peer(node_id).ok()?.state.heard.lock().as_ref()?.links.clone()
     }
 
     /// True if this node or the peer is a port.
-    #[doc(hidden)]
     pub fn is_port_link(&self, node_id: NodeId) -> bool {
         self.0.hello.port_links.has(node_id)
     }
@@ -506,7 +502,6 @@ impl Inner {
         self.hello.add_held(node_id, request.metadata_mut());
         let answer = client(channel.clone(), origin.clone()).hello(request).await;
         let (headers, answer, _) = answer.map_err(|status| status.message().to_owned())?.into_parts();
-        let supported = headers.get(FEATURE_VERSION_HEADER).and_then(|value| value.to_str().ok()?.parse().ok());
         self.hello.check_answer(&said, &answer).map_err(|error| error.to_string())?;
         if !incarnation.is_empty() {
             self.hello.check_held(&headers).map_err(|error| error.to_string())?;
@@ -517,7 +512,8 @@ impl Inner {
             origin,
             append: None,
             progress: Progress::default(),
-            command_level_supported: supported.unwrap_or(answer.command_level),
+            command_level_supported: super::handshake::supported_level(node_id, &headers)
+                .map_err(|error| error.to_string())?,
             wire_version,
         };
         Ok((connection, driver, answer))

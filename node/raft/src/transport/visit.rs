@@ -20,7 +20,7 @@ const VISIT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Why there is no report.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum VisitError {
-    #[error("the node at {0} runs an older release; upgrade it")]
+    #[error("the node at {0} runs a release before 0.5.0; upgrade it")]
     OlderRelease(String),
     #[error("failed to query a Raft port at {address}: {reason}")]
     Failed { address: String, reason: String },
@@ -38,17 +38,13 @@ pub async fn announce(connector: &dyn Connector, target: PeerTarget) -> Result<(
 }
 
 /// The header of `Describe` that carries the notice of a fork.
-#[doc(hidden)]
 pub const FORK_HEADER: &str = "alertstore-fork-bin";
 /// Beside it: how many milliseconds ago the fork began to serve.
-#[doc(hidden)]
 pub const SERVED_HEADER: &str = "alertstore-fork-served-bin";
 /// In the response: true if the node is fenced, but has taken writes since then.
-#[doc(hidden)]
 pub const STRAYS_HEADER: &str = "alertstore-fork-strays-bin";
 
 /// Like [`describe`], with the notice of a fork. In the report, `fit_to_lead` says whether the node keeps serving.
-#[doc(hidden)]
 pub async fn notify(
     connector: &dyn Connector,
     target: PeerTarget,

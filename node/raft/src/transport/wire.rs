@@ -42,7 +42,6 @@ pub fn encode<T: Serialize>(message: &T) -> Bytes {
 }
 
 /// A message as the payload of a call or of its reply.
-#[doc(hidden)]
 pub fn frame<T: Serialize>(message: &T) -> RaftFrame {
     RaftFrame { payload: encode(message) }
 }
@@ -362,19 +361,16 @@ pub enum IndexReply {
 }
 
 /// Sends `value` in a binary header, which older releases ignore.
-#[doc(hidden)]
 pub fn put_header(headers: &mut MetadataMap, name: &'static str, value: &impl Serialize) {
     headers.insert_bin(name, MetadataValue::from_bytes(&encode(value)));
 }
 
 /// The value of [`put_header`], if the peer sent one.
-#[doc(hidden)]
 pub fn header<T: DeserializeOwned>(headers: &MetadataMap, name: &'static str) -> Option<T> {
     decode(&headers.get_bin(name)?.to_bytes().ok()?).ok()
 }
 
 /// Sequence and hash of the last durable record of an audit log.
-#[doc(hidden)]
 pub type AuditHead = (u64, [u8; 32]);
 
 #[cfg(test)]

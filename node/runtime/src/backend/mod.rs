@@ -2,11 +2,8 @@
 //! `alert-node`, `cluster` implements [`AdminBackend`], and `audit` implements [`AuditSink`] and [`AuditBackend`]. Tests
 //! and the simulator supply their own.
 
-#[doc(hidden)]
 pub mod gate;
-#[doc(hidden)]
 pub mod members;
-#[doc(hidden)]
 pub mod older;
 mod record;
 
@@ -131,7 +128,6 @@ pub enum Leadership {
 
 impl Leadership {
     /// The leader's term; 0 if no leader is known.
-    #[doc(hidden)]
     pub fn term(&self) -> u64 {
         match self {
             Self::Unknown => 0,
@@ -177,22 +173,7 @@ pub trait Store: Send + Sync + 'static {
     /// Proposes one command and waits for its answer. Many may be under way at once: they share log entries.
     fn propose(&self, proposal: Proposal, deadline: Deadline) -> BoxFuture<'_, Result<Answer, ProposeError>>;
 
-    /// True if the cluster feature version lets a command carry its audit record.
-    fn has_outbox(&self) -> bool;
-
-    /// True once a command may be part of a run.
-    fn has_runs(&self) -> bool {
-        false
-    }
-
-    /// True if the cluster feature version has prepared commands and groups.
-    #[doc(hidden)]
-    fn has_groups(&self) -> bool {
-        false
-    }
-
     /// [`Self::propose`] with one answer for each member of a group. By default they are proposed one by one.
-    #[doc(hidden)]
     fn propose_group(
         &self,
         proposal: Proposal,
@@ -398,7 +379,6 @@ pub struct ClosedLog {
 }
 
 impl ClosedLog {
-    #[doc(hidden)]
     pub fn new(node_id: u64, incarnation: String, sequence: u64, members: alert_audit::Members) -> Self {
         Self { node_id, incarnation, sequence, members }
     }

@@ -13,6 +13,5 @@ mod table;
 mod tests;
 
 pub use registry::{Health, Readiness, check_lines};
-#[doc(hidden)]
 pub use supervisor::{Duty, Phase, Round};
 pub use table::{Condition, Effect};

@@ -29,7 +29,6 @@ const POLL_GAP_MAX: Duration = Duration::from_millis(2500);
 
 /// Which searches a node can answer. Later is better.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub enum Readiness {
     #[default]
     Unable,
@@ -102,32 +101,27 @@ impl Health {
     }
 
     /// [`Self::raise`] for a condition that ends unless it is seen again within `time`.
-    #[doc(hidden)]
     pub fn raise_for(&self, condition: Condition, reason: String, time: Duration) -> bool {
         self.put(condition, Finding { is_raised: true, detail: reason, expires: Some(Instant::now() + time) })
     }
 
     /// For tests: raises a condition so that its detector does not clear it.
     #[cfg(any(test, debug_assertions))]
-    #[doc(hidden)]
     pub fn pin(&self, condition: Condition) {
         self.report_members(condition, vec![(99, true, "pinned".into())]);
     }
 
     /// Clears the conditions of [`Self::raise_for`] that have ended.
-    #[doc(hidden)]
     pub fn expire(&self) {
         self.change(|all| all.retain(|_, it| it.expires.is_none_or(|at| Instant::now() <= at)));
     }
 
     /// Records a request for `/readyz`.
-    #[doc(hidden)]
     pub fn note_poll(&self) {
         *self.0.polled_at.lock() = Some(Instant::now());
     }
 
     /// Whether a load balancer seems to check this node.
-    #[doc(hidden)]
     pub fn is_polled(&self) -> bool {
         self.0.polled_at.lock().is_some_and(|at| at.elapsed() < POLL_GAP_MAX)
     }
@@ -146,13 +140,11 @@ impl Health {
     }
 
     /// Raises a condition if there is a `problem`, and otherwise lists it as `passing`.
-    #[doc(hidden)]
     pub fn check(&self, condition: Condition, problem: Option<String>, passing: &str) {
         self.report(condition, problem.is_some(), problem.unwrap_or_else(|| passing.into()));
     }
 
     /// [`Self::report`] for each member. Other members are no longer listed.
-    #[doc(hidden)]
     pub fn report_members(&self, condition: Condition, members: Vec<(u64, bool, String)>) {
         self.change(|all| {
             all.retain(|(other, _), _| *other != condition);
@@ -183,13 +175,11 @@ impl Health {
     }
 
     /// Why the node refuses calls, in words that any caller may see.
-    #[doc(hidden)]
     pub fn refusal(&self) -> Option<String> {
         self.refusal_among(u128::MAX)
     }
 
     /// The same for a search of older data. A later history in the backup store would not change this node's past.
-    #[doc(hidden)]
     pub fn refusal_of_older_data(&self) -> Option<String> {
         self.refusal_among(!Condition::STALE_ONLY)
     }
@@ -203,7 +193,6 @@ impl Health {
     }
 
     /// Waits until `find` gives a result. It is called whenever a condition is raised or cleared.
-    #[doc(hidden)]
     pub async fn until<T>(&self, find: impl Fn(&Self) -> Option<T>) -> T {
         let mut changes = self.0.changes.subscribe();
         loop {
@@ -232,7 +221,6 @@ impl Health {
     }
 
     /// Sets the acknowledgements that are in force.
-    #[doc(hidden)]
     pub fn set_acknowledgements(&self, in_force: Acknowledgements) {
         let (mut known, mut journal) = (self.0.acknowledgements.lock(), self.0.journal.lock());
         for check in known.keys().filter(|check| !in_force.contains_key(*check)) {
@@ -245,19 +233,16 @@ impl Health {
     }
 
     /// Sets the names by which events call the members.
-    #[doc(hidden)]
     pub fn set_names(&self, names: NodeNames) {
         self.0.journal.lock().names = names;
     }
 
     /// Logs and keeps an event that is no condition. "node 7" in its texts becomes that member's name.
-    #[doc(hidden)]
     pub fn record(&self, kind: pb::NodeEventKind, summary: &str, cause: &str) {
         self.0.journal.lock().record(kind, summary, cause);
     }
 
     /// The warnings and the newest events.
-    #[doc(hidden)]
     pub fn observation(&self, now_ms: u64, asked: &pb::ObservationRequest) -> pb::Observation {
         let (all, acknowledgements) = (self.0.findings.lock(), self.0.acknowledgements.lock());
         let warnings = all.iter().filter(|(subject, it)| it.is_warning(subject.0)).map(|(subject, it)| {
@@ -278,18 +263,15 @@ impl Health {
     }
 
     /// Says whether a policy lets this node answer searches from the state that it has.
-    #[doc(hidden)]
     pub fn set_may_serve_stale(&self, may: bool) {
         self.change(|_| self.0.may_serve_stale.store(may, Ordering::Relaxed));
     }
 
-    #[doc(hidden)]
     pub fn readiness(&self) -> watch::Receiver<Readiness> {
         self.0.readiness.subscribe()
     }
 
     /// Waits until callers are sent away, and returns since when they are.
-    #[doc(hidden)]
     pub fn sends_away(&self) -> impl Future<Output = Instant> + use<> {
         let since = self.0.sends_away_since.clone();
         async move { since.subscribe().wait_for(Option::is_some).await.ok().and_then(|since| *since).expect("it is set") }

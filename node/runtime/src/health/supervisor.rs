@@ -80,7 +80,6 @@ pub struct Task {
 
 impl Health {
     /// A task that is dropped when its phase begins. If it panics, the node exits.
-    #[doc(hidden)]
     pub fn task(&self, name: &'static str, phase: Phase) -> Task {
         Task {
             health: self.clone(),
@@ -96,19 +95,16 @@ impl Health {
 
     /// A periodic task that is restarted after a panic. An exit would take down each node in turn, if replicated data
     /// were the cause.
-    #[doc(hidden)]
     pub fn job(&self, name: &'static str) -> Task {
         Task { restarts: true, ..self.task(name, Phase::Jobs) }
     }
 
     /// Is cancelled when `phase` begins.
-    #[doc(hidden)]
     pub fn stopping(&self, phase: Phase) -> CancellationToken {
         self.0.supervisor.phases[phase as usize].0.clone()
     }
 
     /// Begins `phase`, and waits for its tasks, for at most their grace periods.
-    #[doc(hidden)]
     pub async fn stop_tasks(&self, phase: Phase) {
         let (stopping, tracker) = &self.0.supervisor.phases[phase as usize];
         stopping.cancel();
@@ -117,13 +113,11 @@ impl Health {
     }
 
     /// Resumes or suspends the tasks of [`Task::while_leading`].
-    #[doc(hidden)]
     pub fn set_leading(&self, leads: bool) {
         self.0.supervisor.is_leading.send_if_modified(|before| std::mem::replace(before, leads) != leads);
     }
 
     /// The last success of each periodic task.
-    #[doc(hidden)]
     pub fn successes(&self) -> Vec<(&'static str, Instant)> {
         self.0.supervisor.progress.lock().iter().filter_map(|(name, it)| Some((*name, it.succeeded_at?))).collect()
     }

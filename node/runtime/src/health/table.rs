@@ -169,6 +169,8 @@ conditions! {
     SearchesUnchecked: "unchecked searches", Warn;
     LargeMessagesDropped: "large messages", Warn;
     LogFilterInvalid: "log filter", Warn;
+    /// The data is of a release before 0.5.0, and no leader has raised its feature version yet.
+    BelowFloor: "upgrade", Unready;
     UpgradeHeld: "upgrade", Warn;
     OpsPortClosed: "ops port";
 }

@@ -111,7 +111,6 @@ impl Transport {
     }
 
     /// Replaces the added callers, and closes the connections that lose their identity.
-    #[doc(hidden)]
     pub fn admit(&self, callers: Vec<identity::AddedCaller>) {
         if let Some(tls) = self.tls() {
             tls.added_callers().set(callers);

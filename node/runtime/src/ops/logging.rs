@@ -16,18 +16,6 @@ use super::{
 /// How often suppressed and dropped lines are looked for.
 const REPORT_INTERVAL: Duration = Duration::from_secs(1);
 
-/// The modules that `alert_node` re-exports, and the targets of their log lines.
-const MOVED_TARGETS: [(&str, &str); 8] = [
-    ("alert_node::api", "alert_api"),
-    ("alert_node::raft", "alert_raft"),
-    ("alert_node::storage", "alert_storage"),
-    ("alert_node::backend", "alert_runtime::backend"),
-    ("alert_node::health", "alert_runtime::health"),
-    ("alert_node::net", "alert_runtime::net"),
-    ("alert_node::ops", "alert_runtime::ops"),
-    ("alert_node::seam", "alert_runtime::seam"),
-];
-
 /// The process's filter, and the text that it was read from.
 static FILTER: OnceLock<(reload::Handle<EnvFilter, Registry>, Mutex<String>)> = OnceLock::new();
 
@@ -38,11 +26,10 @@ pub fn log_filter(filter: &str) -> Result<EnvFilter, String> {
     if let Some(word) = filter.split(',').find(is_no_level) {
         return Err(format!(
             "log filter '{filter}': '{word}' is not a log level; use off, error, warn, info, debug or trace, or \
-             alert_node=debug for one module"
+             alert_raft=debug for one crate"
         ));
     }
-    let directives = with_moved_targets(&without_library_internals(filter));
-    EnvFilter::try_new(directives).map_err(|error| format!("log filter '{filter}': {error}"))
+    EnvFilter::try_new(without_library_internals(filter)).map_err(|error| format!("log filter '{filter}': {error}"))
 }
 
 /// Up to `info`, a plain level leaves out openraft, whose every retry is a warning, and other libraries' progress. A
@@ -57,28 +44,7 @@ fn without_library_internals(filter: &str) -> String {
     }
 }
 
-/// Repeats each directive about `alert_node` for the crates that its path covers.
-fn with_moved_targets(filter: &str) -> String {
-    let mut directives: Vec<_> = filter
-        .split(',')
-        .map(|directive| directive.split_at(directive.find(['[', '=']).unwrap_or(0)))
-        .filter(|(target, _)| target.starts_with("alert_node"))
-        .collect();
-    // Of two directives about one target the later wins, so the more specific one goes last.
-    directives.sort_by_key(|(target, _)| target.len());
-    let mut moved = String::new();
-    for (target, rest) in directives {
-        for (released, present) in MOVED_TARGETS {
-            // A target matches by prefix.
-            if let Some(below) = target.strip_prefix(released).or(released.starts_with(target).then_some("")) {
-                moved += &format!("{present}{below}{rest},");
-            }
-        }
-    }
-    moved + filter
-}
-
-/// Starts logging for the process. `filter` is a directive such as `info` or `alert_node=debug,openraft=warn`.
+/// Starts logging for the process. `filter` is a directive such as `info` or `alert=debug,openraft=warn`.
 pub fn init_logging(format: LogFormat, filter: &str) -> Result<(), String> {
     let (filter_layer, handle) = reload::Layer::new(log_filter(filter)?);
     FILTER.get_or_init(|| (handle, Mutex::new(filter.into())));
@@ -95,7 +61,6 @@ pub fn init_logging(format: LogFormat, filter: &str) -> Result<(), String> {
 }
 
 /// Replaces the filter of [`init_logging`].
-#[doc(hidden)]
 pub fn change_log_filter(filter: &str) -> Result<(), String> {
     let Some((handle, current)) = FILTER.get().filter(|(_, current)| *current.lock() != filter) else { return Ok(()) };
     let parsed = log_filter(filter)?;
@@ -134,7 +99,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_filter_about_alert_node_covers_the_crates_that_it_re_exports() {
+    fn a_filter_about_alert_covers_every_crate_of_the_node() {
         let debugged = |filter| {
             with_default(tracing_subscriber::registry().with(log_filter(filter).unwrap()), || {
                 [
@@ -146,11 +111,8 @@ mod tests {
                 ]
             })
         };
-        assert_eq!(debugged("info,alert_node=debug"), [true, true, true, true, false]);
-        assert_eq!(debugged("info,alert_node::raft::read=debug"), [false, true, false, false, false]);
-        assert_eq!(debugged("alert_node::raft=warn,alert_node=debug"), [true, false, false, true, false]);
-        assert_eq!(debugged("alert_raft=warn,alert_node=debug"), [true, false, false, true, false]);
-        assert_eq!(debugged("debug,alert_node::net=off"), [true, true, true, false, true]);
+        assert_eq!(debugged("info,alert=debug"), [true, true, true, true, false]);
+        assert_eq!(debugged("info,alert_raft::read=debug"), [false, true, false, false, false]);
     }
 
     #[test]

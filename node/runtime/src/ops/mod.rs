@@ -2,7 +2,6 @@
 //! Also the process's signals and resource limits.
 
 #[cfg(feature = "https")]
-#[doc(hidden)]
 pub mod https;
 mod logging;
 pub mod metric;
@@ -16,9 +15,7 @@ mod stderr;
 pub mod systemd;
 pub mod trace;
 
-#[doc(hidden)]
-pub use logging::change_log_filter;
-pub use logging::{finish_logging, init_logging, log_filter};
+pub use logging::{change_log_filter, finish_logging, init_logging, log_filter};
 pub use server::{OpsServer, install_recorder};
 
 pub use crate::health::{Health, check_lines};

@@ -23,7 +23,6 @@ pub(super) static TRACER: OnceLock<BoxedTracer> = OnceLock::new();
 static IS_STOPPED: AtomicBool = AtomicBool::new(false);
 
 /// No span is recorded from now on.
-#[doc(hidden)]
 pub fn stop_export() {
     IS_STOPPED.store(true, Relaxed);
 }

@@ -62,7 +62,6 @@ type Work = Box<dyn FnOnce() + Send>;
 
 /// Gives this thread, and those that it starts, a third of a normal thread's weight. Only Linux has a priority for each
 /// thread.
-#[doc(hidden)]
 pub fn lower_priority() {
     const NICE: i32 = 5;
     use rustix::process::{getpid, getpriority_process, setpriority_process};
@@ -73,7 +72,6 @@ pub fn lower_priority() {
 
 /// A runtime whose tasks and blocking work have a lower priority, and so never queue ahead of the main runtime's.
 /// A single-threaded caller keeps its own runtime, which may have a simulated clock.
-#[doc(hidden)]
 pub fn low_priority_runtime() -> Handle {
     /// The test kit is built without optimisation. Unused stack takes no memory.
     const STACK_BYTES: usize = 32 << 20;

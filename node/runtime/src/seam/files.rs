@@ -17,7 +17,6 @@ pub struct FileInfo {
 
 impl FileInfo {
     /// The last part of the path; empty if it is not UTF-8.
-    #[doc(hidden)]
     pub fn name(&self) -> &str {
         self.path.file_name().and_then(|name| name.to_str()).unwrap_or_default()
     }

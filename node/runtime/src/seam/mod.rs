@@ -13,9 +13,7 @@ mod requeue;
 use std::sync::Arc;
 
 use alert_core::alert::AlertId;
-pub use blocking::{Blocking, Lane, Threads, run};
-#[doc(hidden)]
-pub use blocking::{low_priority_runtime, lower_priority};
+pub use blocking::{Blocking, Lane, Threads, low_priority_runtime, lower_priority, run};
 pub use clock::{Clock, SystemClock};
 use data_encoding::HEXLOWER;
 pub use files::{AppendFile, DiskUsage, FileInfo, FileSystem, RealFiles};
@@ -23,7 +21,6 @@ pub use net::{
     Accepted, Connector, Io, Listener, PeerIdentity, PeerTarget, Ridden, Rider, SourceConnector, SourceTarget,
 };
 pub use random::{OsRandom, Random};
-#[doc(hidden)]
 pub use requeue::{requeue, requeued};
 
 /// The world a node runs in.
@@ -37,7 +34,6 @@ pub struct Host {
 
 impl Host {
     /// See [`Blocking::submit_low_priority`].
-    #[doc(hidden)]
     pub async fn run_low_priority<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> T {
         blocking::result_of(work, |work| self.blocking.submit_low_priority(work)).await
     }
@@ -53,7 +49,6 @@ impl Host {
     }
 
     /// `length` random bytes, as hexadecimal digits.
-    #[doc(hidden)]
     pub fn random_hex(&self, length: usize) -> String {
         let mut bytes = vec![0; length];
         self.random.fill(&mut bytes);
@@ -61,7 +56,6 @@ impl Host {
     }
 
     /// A random id that sorts by `at_ms`.
-    #[doc(hidden)]
     pub fn id_at(&self, at_ms: u64) -> AlertId {
         let mut random = [0; 10];
         self.random.fill(&mut random);
@@ -69,7 +63,6 @@ impl Host {
     }
 
     /// Runs `work` on `lane`. See [`run`].
-    #[doc(hidden)]
     pub fn run<T: Send + 'static>(
         &self,
         lane: Lane,

@@ -3,13 +3,11 @@
 use std::{future::poll_fn, pin::Pin, task::Poll};
 
 /// Moves this task behind the tasks that are runnable now. Unlike `yield_now`, it does not wait for an I/O poll.
-#[doc(hidden)]
 pub async fn requeue() {
     requeued(std::future::ready(())).await;
 }
 
 /// Does the same before each poll of `future`.
-#[doc(hidden)]
 pub fn requeued<F: Future + Unpin>(mut future: F) -> impl Future<Output = F::Output> {
     let mut has_waited = false;
     poll_fn(move |context| {

@@ -55,7 +55,6 @@ pub enum BackupError {
 }
 
 /// An id above `highest` that the certificate of `node_id` covers.
-#[doc(hidden)]
 pub fn derived_id(node_id: NodeId, highest: NodeId) -> NodeId {
     (highest / REJOIN_ID_STEP + 1).saturating_mul(REJOIN_ID_STEP).saturating_add(first_id(node_id))
 }

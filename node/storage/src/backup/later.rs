@@ -54,7 +54,6 @@ pub struct Choices {
 
 /// Whose entries are added.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub enum Epoch {
     /// The state's own. `is_exact`: the state is the one that the cluster had before the first entry. `until_ms`: the
     /// content goes back to the state before the first entry after this time.
@@ -64,7 +63,6 @@ pub enum Epoch {
 }
 
 #[derive(Default)]
-#[doc(hidden)]
 pub struct Later {
     pub erasures: Vec<Erasure>,
     /// False if a part of the later log is missing.

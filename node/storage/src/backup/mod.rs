@@ -39,21 +39,15 @@ mod tests;
 pub use erasure_list::ErasureList;
 pub use error::BackupError;
 #[cfg(feature = "rocksdb")]
-#[doc(hidden)]
 pub use error::derived_id;
 pub use export::{Export, ExportFile, Inspection};
-pub use later::Choices;
-#[doc(hidden)]
-pub use later::{Epoch, Later};
+pub use later::{Choices, Epoch, Later};
 pub use replay::Replay;
 #[cfg(any(test, feature = "rocksdb"))]
-#[doc(hidden)]
 pub use restore::restore_as;
 pub use restore::{RestoreOptions, Restored, read_manifest, restore};
 pub use salvage::salvage;
-#[doc(hidden)]
-pub use segment::applied_checksum;
-pub use segment::{LogSegment, entry_checksum};
+pub use segment::{LogSegment, applied_checksum, entry_checksum};
 pub use take::{Taken, take, take_erasures};
 
 /// The name of a backup's manifest.

@@ -88,7 +88,6 @@ pub async fn restore(
 
 /// The same as `release` would. `is_temporary` says that the backup is deleted next, so the node may take its files.
 /// Also returns the report on the later log.
-#[doc(hidden)]
 pub async fn restore_as(
     host: &Host,
     engines: &Arc<dyn Engines>,

@@ -54,7 +54,6 @@ impl LogSegment {
     }
 
     /// Advances `index` over its entries that `log` has too.
-    #[doc(hidden)]
     pub async fn skip_shared(&self, log: &LogStore, index: &mut u64) -> io::Result<()> {
         for entry in self.entries().map_err(io::Error::other)? {
             let is_next = entry.log_id.index == *index;
@@ -79,7 +78,6 @@ pub async fn entry_checksum(log: &LogStore, index: u64) -> Result<Option<u32>, L
 }
 
 /// [`entry_checksum`] for an entry that `view` has applied.
-#[doc(hidden)]
 pub async fn applied_checksum(log: &LogStore, view: &StateView, index: u64) -> Result<Option<u32>, LogError> {
     if leads_up_to(log, view).await? { entry_checksum(log, index).await } else { Ok(None) }
 }

@@ -93,7 +93,6 @@ impl StateStore {
     }
 
     /// From now on, damage raises its condition as soon as it is found.
-    #[doc(hidden)]
     pub fn report_damage_to(&self, health: &Health) {
         self.database().damage().change(|marks| marks.health = Some(health.clone()));
     }
@@ -130,7 +129,6 @@ impl StateStore {
 
     /// Changes an entry behind the state machine's back, as a fault of the disk or of memory would.
     #[cfg(any(test, debug_assertions))]
-    #[doc(hidden)]
     pub fn tamper(&self, family: Family, key: &[u8], value: Option<&[u8]>) {
         let write = (family, key.to_vec(), value.map(<[u8]>::to_vec));
         self.apply_batch(vec![write], self.raft_meta()).unwrap();

@@ -209,7 +209,6 @@ impl StateStore {
 
     /// Rewrites a family, as the engine does by itself in time.
     #[cfg(any(test, debug_assertions))]
-    #[doc(hidden)]
     pub fn rewrite(&self, family: Family) -> Result<(), StateError> {
         Ok(self.database().engine().compact(families::index(family), None, None)?)
     }

@@ -2,12 +2,9 @@
 
 use std::time::Duration;
 
-use alert_core::{
-    alert::Caller,
-    pb::{self, feed_service_server::FeedService},
-};
-use alert_node::{
-    api::internal::AnswerStream,
+use alert_api::AnswerStream;
+use alert_core::{alert::Caller, pb};
+use alert_runtime::{
     backend::{AdminBackend, Store},
     seam::Lane,
 };
@@ -32,7 +29,7 @@ async fn watch(
     cursor: &[u8],
 ) -> Watch {
     let watch = pb::WatchRequest { context: context.clone(), cursor: cursor.to_vec(), filter: None };
-    answered(cluster.api(node).watch(stream(who.clone(), watch)).await).expect("a watch that waits")
+    answered(cluster.api(node).call(stream(who.clone(), watch)).await).expect("a watch that waits")
 }
 
 /// The next message's cursor, and whose changes it told.

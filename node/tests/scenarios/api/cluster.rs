@@ -6,17 +6,16 @@ use std::{
     time::Duration,
 };
 
+use alert_api::{AnswerStream, Api};
 use alert_core::{
     alert::{AlertId, Caller, attachment::hash_of},
     pb,
     state::command::{Command, Done, Proposal},
 };
-use alert_node::{api::Api, backend::Store, raft::RaftNode};
-use bytes::{BufMut, BytesMut};
-use http_body_util::Full;
+use alert_raft::RaftNode;
+use alert_runtime::backend::Store;
 use prost::Message;
-use tonic::{Request, Response, Status, Streaming, codec::Codec};
-use tonic_prost::ProstCodec;
+use tonic::{Request, Response, Status};
 
 pub(super) use super::calls::{call, stream};
 use super::{nca, person, reference};
@@ -114,16 +113,8 @@ pub(super) async fn run(alive: &Alive, command: Command) -> Result<Done, alert_c
 }
 
 /// A stream of messages of `caller`, as a connection brings it.
-pub(super) fn messages<M: Message + Default + 'static>(caller: Caller, messages: &[M]) -> Request<Streaming<M>> {
-    let mut body = BytesMut::new();
-    for message in messages {
-        // Not compressed, its length, itself.
-        body.put_u8(0);
-        body.put_u32(message.encoded_len() as u32);
-        message.encode(&mut body).expect("a buffer grows");
-    }
-    let decoder = ProstCodec::<M, M>::default().decoder();
-    stream(caller, Streaming::new_request(decoder, Full::new(body.freeze()), None, None))
+pub(super) fn messages<M: Clone + Send + 'static>(caller: Caller, messages: &[M]) -> Request<AnswerStream<M>> {
+    stream(caller, Box::pin(futures::stream::iter(Vec::from_iter(messages.iter().cloned().map(Ok)))))
 }
 
 /// What was answered, without its envelope.

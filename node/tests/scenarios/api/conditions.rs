@@ -2,15 +2,9 @@
 
 use std::{collections::BTreeSet, time::Duration};
 
-use alert_core::{
-    alert::Role,
-    pb::{
-        self, alert_service_server::AlertService, cluster_service_server::ClusterService,
-        search_service_server::SearchService,
-    },
-};
-use alert_node::{
-    api::detail_of,
+use alert_api::detail_of;
+use alert_core::{alert::Role, pb};
+use alert_runtime::{
     backend::{AdminBackend as _, AdminError},
     health::{Condition, Effect},
     seam::PeerIdentity,
@@ -60,7 +54,7 @@ async fn observe(condition: Condition) -> BTreeSet<Effect> {
         _ => world.health(1).pin(condition),
     }
     note(Effect::Exit, world.assembly(1).failed().now_or_never().is_some());
-    let refusal = world.api(1).search(call(nca(), search(context()))).await.err().map(code);
+    let refusal = world.api(1).call(call(nca(), search(context()))).await.err().map(code);
     note(Effect::RefuseCalls, refusal.is_some());
     sleep(SECOND / 4).await;
     let health = operator.check(HealthCheckRequest::default()).await.unwrap().into_inner();
@@ -74,7 +68,7 @@ async fn observe(condition: Condition) -> BTreeSet<Effect> {
     note(Effect::Rejoin, world.health(1).reason(Condition::RejoinAgreed).is_some_and(|reason| reason != "pinned"));
 
     let api = world.api(if condition == Condition::MemberUnreachable { 2 } else { 1 });
-    let status = api.status(call(caller(Role::Operator, "nca"), pb::StatusRequest { context: context() })).await;
+    let status = api.call(call(caller(Role::Operator, "nca"), pb::StatusRequest { context: context() })).await;
     let mut checks = status.unwrap().into_inner().checks.into_iter();
     let check = checks.find(|it| it.name == condition.check().replace('N', "3")).unwrap();
     assert!(!check.ok || check.warning().is_some(), "{check:?}");
@@ -84,7 +78,7 @@ async fn observe(condition: Condition) -> BTreeSet<Effect> {
     [2, 3].into_iter().for_each(|id| world.health(id).pin(condition));
     sleep(SECOND).await;
     let last = leader(&world).unwrap_or(1);
-    let written = world.api(last).create(call(nca(), create(1, 1))).await.err().map(code);
+    let written = world.api(last).call(call(nca(), create(1, 1))).await.err().map(code);
     assert!(refusal.is_none() || written.is_some(), "{condition:?} refuses reads, but not writes");
     note(Effect::RefuseAlerts, written.as_deref() == Some("DISK_FULL"));
     note(Effect::HoldWrites, refusal.is_none() && leader(&world).is_some() && written.as_deref() == Some("NO_LEADER"));
@@ -112,7 +106,7 @@ async fn without_a_load_balancer_a_write_outlasts_a_lost_quorum() {
     [1, 3].into_iter().for_each(|other| world.pipes.cut(2, other));
     let (api, mut request) = (world.api(2), call(nca(), create(1, 1)));
     request.set_timeout(20 * SECOND);
-    let (written, ()) = tokio::join!(api.create(request), async {
+    let (written, ()) = tokio::join!(api.call(request), async {
         sleep(6 * SECOND).await;
         [1, 3].into_iter().for_each(|other| world.pipes.heal(2, other));
     });
@@ -134,7 +128,7 @@ async fn a_cut_off_node_behind_a_load_balancer_holds_no_write_and_gives_no_answe
         (1..=3).filter(|other| *other != id).for_each(|other| world.pipes.cut(id, other));
         for (number, limit) in [(1, 5 * SECOND), (2, 2 * SECOND)] {
             let api = world.api(id);
-            let written = tokio::time::timeout(limit, api.create(call(nca(), create(number, number)))).await;
+            let written = tokio::time::timeout(limit, api.call(call(nca(), create(number, number)))).await;
             assert!(detail_of(&written.unwrap().unwrap_err()).unwrap().retryable);
         }
         assert!(matches!(world.admin(id).may_stop(id).await, Err(AdminError::NotReady(_))));

@@ -1,13 +1,13 @@
 //! Every read and search at every read level, on leader, follower and learner: results and response context.
 
+use alert_api::{Api, TokenKind};
 use alert_core::{
     alert::{
         AlertId, Caller, Role, RuleSet,
         attachment::{hash_of, hash_text},
     },
-    pb::{self, alert_service_server::AlertService, search_service_server::SearchService},
+    pb,
 };
-use alert_node::api::{Api, TokenKind};
 use futures::StreamExt;
 use tonic::{Response, Status};
 
@@ -70,58 +70,57 @@ async fn ask(
     let (answer, shows) = match asked {
         Read::Search => {
             let search = pb::SearchRequest { context, query, read, ..Default::default() };
-            let told = answered(api.search(call(who, search)).await)?;
+            let told = answered(api.call(call(who, search)).await)?;
             (told.answer, found(&told.sources))
         }
         Read::SearchBatch => {
             let queries = vec![pb::KeyedQuery { key: "a".into(), query }];
             let batch = pb::SearchBatchRequest { context, queries, read, ..Default::default() };
-            let mut answers = answered(api.search_batch(messages(who, &[batch])).await)?;
+            let mut answers = answered(api.call(messages(who, &[batch])).await)?;
             let told: pb::SearchBatchResponse = answers.next().await.expect("an answer")?;
             (told.answer, found(&told.answers[0].sources))
         }
         Read::CheckDuplicates => {
             let alert = Some(person(number, "arrest"));
-            let told =
-                answered(api.check_duplicates(call(who, pb::CheckDuplicatesRequest { context, read, alert })).await)?;
+            let told = answered(api.call(call(who, pb::CheckDuplicatesRequest { context, read, alert })).await)?;
             (told.answer, found(&told.sources))
         }
         Read::Validate => {
             let alert = Some(person(number, "arrest"));
-            let told = answered(api.validate(call(who, pb::ValidateRequest { context, alert, read })).await)?;
+            let told = answered(api.call(call(who, pb::ValidateRequest { context, alert, read })).await)?;
             (told.answer, None)
         }
         Read::Get => {
             let get = pb::GetRequest { context, alert_id: text.clone(), read, ..Default::default() };
-            let told = answered(api.get(call(who, get)).await)?;
+            let told = answered(api.call(call(who, get)).await)?;
             (told.answer, listed(told.record.as_slice()))
         }
         Read::List => {
             let list = pb::ListRequest { context, read, page_size: 1000, ..Default::default() };
-            let told = answered(api.list(call(who, list)).await)?;
+            let told = answered(api.call(call(who, list)).await)?;
             (told.answer, listed(&told.records))
         }
         Read::History => {
             let history = pb::HistoryRequest { context, alert_id: text.clone(), read, ..Default::default() };
-            let told = answered(api.history(call(who, history)).await)?;
+            let told = answered(api.call(call(who, history)).await)?;
             (told.answer, Some(!told.entries.is_empty()))
         }
         Read::DueForReview => {
             let before = Some(prost_types::Timestamp { seconds: 4_000_000_000, nanos: 0 });
             let due = pb::DueForReviewRequest { context, before, read, page_size: 1000, ..Default::default() };
-            let told = answered(api.due_for_review(call(who, due)).await)?;
+            let told = answered(api.call(call(who, due)).await)?;
             (told.answer, listed(&told.records))
         }
         Read::Export => {
             let export = pb::ExportRequest { context, read, ..Default::default() };
-            let mut pages = answered(api.export(call(who, export)).await)?;
+            let mut pages = answered(api.call(call(who, export)).await)?;
             let told: pb::ExportResponse = first(pages.next().await)?;
             (told.answer, listed(&told.records))
         }
         Read::GetAttachment => {
             let content_hash = hash_text(&hash_of(PHOTO));
             let fetch = pb::GetAttachmentRequest { context, alert_id: text.clone(), content_hash, read };
-            let parts = answered(api.get_attachment(call(who, fetch)).await)?;
+            let parts = answered(api.call(call(who, fetch)).await)?;
             let mut parts: Vec<_> = parts.collect::<Vec<_>>().await.into_iter().collect::<Result<_, _>>()?;
             let content: Vec<u8> = parts.iter().flat_map(|part| part.chunk.clone()).collect();
             (parts.swap_remove(0).answer, Some(content == PHOTO))

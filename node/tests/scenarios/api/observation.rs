@@ -2,11 +2,8 @@
 
 use std::time::Duration;
 
-use alert_core::{
-    alert::Role,
-    pb::{self, NodeEventKind, observation_service_server::ObservationService},
-};
-use alert_node::{backend::AdminBackend, health::Condition};
+use alert_core::{alert::Role, pb, pb::NodeEventKind};
+use alert_runtime::{backend::AdminBackend, health::Condition};
 use tokio::time::sleep;
 
 use super::{caller, change, cluster::call, refusal, refusal_code};
@@ -85,7 +82,7 @@ async fn an_acknowledgement_covers_one_text_on_every_node_until_it_ends() {
         let (check, texts) = (check.into(), texts.iter().map(|it| (*it).into()).collect());
         let reason = if days == 0 { "" } else { "the third site opens in May" }.into();
         let request = pb::AcknowledgeWarningsRequest { context: change(sequence), check, texts, days, reason };
-        let answer = world.api(2).acknowledge_warnings(call(caller(role, "nca"), request)).await;
+        let answer = world.api(2).call(call(caller(role, "nca"), request)).await;
         sleep(SECOND).await;
         answer
     };

@@ -4,16 +4,13 @@ use std::time::Duration;
 
 use alert_core::{
     alert::{Caller, Role},
-    pb::{
-        self, agreement_service_server::AgreementService, alert_service_server::AlertService,
-        hit_service_server::HitService, search_service_server::SearchService, site_service_server::SiteService,
-    },
+    pb,
 };
-use alert_node::{
+use alert_proto::{Findings, Gap, OlderData};
+use alert_runtime::{
     backend::{AdminBackend, Store},
     health::{Condition, Readiness},
 };
-use alert_proto::{Findings, Gap, OlderData};
 use futures::TryStreamExt;
 use tokio::time::sleep;
 use tonic::{Request, Response, Status};
@@ -71,7 +68,7 @@ impl Port {
 
     async fn allow(&mut self, max_age_s: u32) {
         let request = pb::PutMaxAgeRequest { context: self.next(), site: "dover".into(), max_age_s };
-        self.world.api(1).put_max_age(call(caller(Role::Policy, "home-office"), request)).await.unwrap();
+        self.world.api(1).call(call(caller(Role::Policy, "home-office"), request)).await.unwrap();
         sleep(6 * SECOND).await;
     }
 
@@ -96,19 +93,19 @@ impl Port {
     async fn create(&mut self, number: u64, category: &str) -> String {
         let request =
             pb::CreateRequest { context: self.next(), alert: Some(person(number, category)), as_draft: false };
-        self.world.api(1).create(call(nca(), request)).await.unwrap().into_inner().alert_id
+        self.world.api(1).call(call(nca(), request)).await.unwrap().into_inner().alert_id
     }
 
     async fn cancel(&mut self, alert_id: &str) {
         let (alert_id, reason) = (alert_id.into(), code("deletion-reason", "located"));
         let request = pb::CancelRequest { context: self.next(), alert_id, reason, ..Default::default() };
-        self.world.api(1).cancel(call(nca(), request)).await.unwrap();
+        self.world.api(1).call(call(nca(), request)).await.unwrap();
     }
 
     async fn ask(&self, who: Caller, query: pb::Query, age: &str) -> Result<Response<pb::SearchResponse>, Status> {
         let context = if who.role == Role::Partner { under("fr") } else { context() };
         let request = pb::SearchRequest { query: Some(query), ..search(context) };
-        SearchService::search(&self.world.api(PORT), accepting(call(who, request), age)).await
+        self.world.api(PORT).call(accepting(call(who, request), age)).await
     }
 
     async fn verdict(&self, number: u64) -> &'static str {
@@ -122,12 +119,12 @@ impl Port {
     /// The bureau's unanswered hits.
     async fn hits(&self) -> Vec<pb::Hit> {
         let request = pb::ListHitsRequest { context: context(), unanswered_only: true, ..Default::default() };
-        HitService::list(&self.world.api(1), call(nca(), request)).await.unwrap().into_inner().hits
+        self.world.api(1).call(call(nca(), request)).await.unwrap().into_inner().hits
     }
 
     async fn unchecked(&self) -> Vec<pb::UncheckedSearches> {
         let request = pb::ListSitesRequest { context: context(), read: None };
-        SiteService::list(&self.world.api(1), call(nca(), request)).await.unwrap().into_inner().unchecked
+        self.world.api(1).call(call(nca(), request)).await.unwrap().into_inner().unchecked
     }
 
     fn readiness(&self) -> Readiness {
@@ -140,7 +137,7 @@ async fn only_a_national_caller_that_asks_gets_older_data_and_only_within_both_l
     let mut port = Port::new().await;
     let request =
         pb::PutAgreementRequest { context: port.next(), agreement: Some(agreement("fr")), ..Default::default() };
-    AgreementService::put(&port.world.api(1), call(caller(Role::Policy, "home-office"), request)).await.unwrap();
+    port.world.api(1).call(call(caller(Role::Policy, "home-office"), request)).await.unwrap();
     port.create(1, "arrest").await;
     sleep(2 * SECOND).await;
     assert_eq!((port.verdict(2).await, port.readiness()), ("NO_HIT", Readiness::Fresh));
@@ -158,14 +155,11 @@ async fn only_a_national_caller_that_asks_gets_older_data_and_only_within_both_l
     assert_eq!(port.readiness(), Readiness::Stale);
 
     let api = port.world.api(PORT);
-    assert_eq!(
-        refusal_code(SearchService::search(&api, call(gate(Role::Search), search(context()))).await),
-        "NO_QUORUM"
-    );
+    assert_eq!(refusal_code(api.call(call(gate(Role::Search), search(context()))).await), "NO_QUORUM");
     assert_eq!(refusal_code(port.ask(partner(), by_number(2), "1800").await), "NO_QUORUM");
     let read = Some(pb::ReadOptions { level: pb::ReadLevel::Linearizable.into(), ..Default::default() });
     let strict = accepting(call(gate(Role::Search), pb::SearchRequest { read, ..search(context()) }), "1800");
-    assert_eq!(refusal_code(SearchService::search(&api, strict).await), "NO_QUORUM");
+    assert_eq!(refusal_code(api.call(strict).await), "NO_QUORUM");
     assert!(port.refusal("20").await.ends_with("s old, and the caller accepts 20 s"));
     for age in ["0", "30m", "86401"] {
         assert!(port.refusal(age).await.contains("seconds from 1 to 86400"));
@@ -190,9 +184,7 @@ async fn older_data_outlasts_a_restart_unless_the_clock_has_gone_back() {
     assert!(port.refusal("10").await.contains("the caller accepts 10 s"), "the time of the restart counts");
     let read = Some(pb::ReadOptions { level: pb::ReadLevel::Local.into(), ..Default::default() });
     let rules = pb::GetRulesRequest { context: context(), read, kind: pb::RuleKind::CodeLists.into() };
-    pb::rule_service_server::RuleService::get(&port.world.api(PORT), accepting(call(nca(), rules), "60"))
-        .await
-        .unwrap();
+    port.world.api(PORT).call(accepting(call(nca(), rules), "60")).await.unwrap();
     port.world.set_skew(PORT, -20_000);
     port.restart().await;
     assert!(port.refusal("1800").await.ends_with("its clock is in doubt"));
@@ -305,7 +297,7 @@ async fn a_batch_is_checked_query_by_query_also_by_name() {
     let alert =
         Some(pb::Alert { id: shown.clone(), identities: person(2, "arrest").identities, ..person(1, "arrest") });
     let update = pb::UpdateRequest { context: port.next(), alert, expected_version: 1 };
-    port.world.api(1).update(call(nca(), update)).await.unwrap();
+    port.world.api(1).call(call(nca(), update)).await.unwrap();
     let named = port.create(3, "arrest").await;
     sleep(10 * SECOND).await;
     let identity = person(3, "arrest").identities.unwrap().identities.remove(0);
@@ -315,7 +307,7 @@ async fn a_batch_is_checked_query_by_query_also_by_name() {
     let queries = queries.map(|(key, query)| pb::KeyedQuery { key: key.into(), query: Some(query) }).into();
     let batch =
         messages(gate(Role::Search), &[pb::SearchBatchRequest { context: context(), queries, ..Default::default() }]);
-    let responses = port.world.api(PORT).search_batch(accepting(batch, "1800")).await.unwrap().into_inner();
+    let responses = port.world.api(PORT).call(accepting(batch, "1800")).await.unwrap().into_inner();
     let responses: Vec<_> = responses.try_collect().await.unwrap();
     let second = responses[0].answers.iter().find(|it| it.key == "b").unwrap();
     assert_eq!(Findings::of_batch(second, responses[0].answer.as_ref()).verdict(), "NO_HIT_AS_OF");
@@ -336,7 +328,7 @@ async fn what_cannot_be_checked_is_reported() {
     sleep(10 * SECOND).await;
     port.verdict(1).await;
     let erase = pb::EraseRequest { context: port.next(), alert_id, ground: "unlawful".into() };
-    port.world.api(1).erase(call(nca(), erase)).await.unwrap();
+    port.world.api(1).call(call(nca(), erase)).await.unwrap();
     port.heal().await;
     assert!(matches!(&reasons(&port).await[..], [reason] if reason.contains("erased")));
     sleep(SECOND).await;
@@ -356,7 +348,7 @@ async fn what_cannot_be_checked_is_reported() {
     port.world.admin(1).remove(PORT, soon(10)).await.unwrap();
     assert!(matches!(&reasons(&port).await[..], [_, _, reason] if reason.contains("removed")));
     let request = call(gate(Role::SearchOpen), pb::ListSitesRequest { context: context(), read: None });
-    assert_eq!(SiteService::list(&port.world.api(1), request).await.unwrap().into_inner().unchecked, []);
+    assert_eq!(port.world.api(1).call(request).await.unwrap().into_inner().unchecked, []);
 }
 
 #[tokio::test(start_paused = true)]
@@ -387,7 +379,7 @@ async fn an_alert_that_a_suspended_agreement_hides_is_not_taken_as_clear() {
     let received = Some(pb::ReceivedData { sources: vec!["FR-ALERTS".into()] });
     let agreement = Some(pb::Agreement { received, ..agreement("in") });
     let request = pb::PutAgreementRequest { context: port.next(), agreement, ..Default::default() };
-    AgreementService::put(&port.world.api(1), call(policy(), request)).await.unwrap();
+    port.world.api(1).call(call(policy(), request)).await.unwrap();
     sleep(SECOND).await;
     port.cut();
     let mut alert = person(1, "arrest");
@@ -395,12 +387,12 @@ async fn an_alert_that_a_suspended_agreement_hides_is_not_taken_as_clear() {
     core.source.as_mut().unwrap().system = "FR-ALERTS".into();
     core.owner.as_mut().unwrap().party = Some(pb::Party::new("FR"));
     let request = pb::CreateRequest { context: port.next(), alert: Some(alert), as_draft: false };
-    port.world.api(1).create(call(nca(), request)).await.unwrap();
+    port.world.api(1).call(call(nca(), request)).await.unwrap();
     sleep(10 * SECOND).await;
     assert_eq!(port.verdict(1).await, "NO_HIT_AS_OF");
     let request =
         pb::SuspendAgreementRequest { context: port.next(), agreement_id: "in".into(), reason: "review".into() };
-    AgreementService::suspend(&port.world.api(1), call(policy(), request)).await.unwrap();
+    port.world.api(1).call(call(policy(), request)).await.unwrap();
     port.heal().await;
     assert!(matches!(&port.unchecked().await[..], [it] if it.searches == 1 && it.reason.contains("now hides")));
 }

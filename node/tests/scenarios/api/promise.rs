@@ -6,22 +6,17 @@ use std::{
     time::Duration,
 };
 
+use alert_api::{Api, ApiOptions};
 use alert_core::{
     alert::{
         AlertId, Role,
         attachment::{hash_of, hash_text},
         time::from_ms,
     },
-    pb::{
-        self, alert_service_server::AlertService, feed_service_server::FeedService,
-        search_service_server::SearchService,
-    },
+    pb,
     state::command::Command,
 };
-use alert_node::{
-    api::{Api, ApiOptions},
-    seam::Lane,
-};
+use alert_runtime::seam::Lane;
 use futures::StreamExt;
 use prost::Message;
 use tokio::time::{Instant, sleep, timeout};
@@ -137,50 +132,50 @@ async fn ask(api: &Api, asked: Asked, begun: &Begun) -> Option<bool> {
     match asked {
         PartnerSearches | PartnerSearchesWithSession | NationalSearches | NationalSearchesWithSession => {
             let search = pb::SearchRequest { read, ..search(why) };
-            Some(shows(&answered(api.search(call(who, search)).await).ok()?.sources))
+            Some(shows(&answered(api.call(call(who, search)).await).ok()?.sources))
         }
         PartnerSearchesForMany | NationalSearchesForMany => {
             let queries = vec![pb::KeyedQuery { key: "one of many".into(), query: search(None).query }];
             let batch = pb::SearchBatchRequest { context: why, queries, read, ..Default::default() };
-            let mut answers = answered(api.search_batch(messages(who, &[batch])).await).ok()?;
+            let mut answers = answered(api.call(messages(who, &[batch])).await).ok()?;
             Some(shows(&answers.next().await?.ok()?.answers[0].sources))
         }
         PartnerGets | NationalGets => {
             let get = pb::GetRequest { context: why, alert_id: id, ..Default::default() };
-            answered(api.get(call(who, get)).await).ok().map(|_| true)
+            answered(api.call(call(who, get)).await).ok().map(|_| true)
         }
         NationalGetsWhatIsLinked => {
             let get = pb::GetRequest { context: why, alert_id: linked, with_links: true, ..Default::default() };
-            Some(!answered(api.get(call(who, get)).await).ok()?.links.is_empty())
+            Some(!answered(api.call(call(who, get)).await).ok()?.links.is_empty())
         }
         PartnerFetchesPhoto | NationalFetchesPhoto => {
             let content_hash = hash_text(&hash_of(PHOTO));
             let fetch = pb::GetAttachmentRequest { context: why, alert_id: id, content_hash, ..Default::default() };
-            let parts = answered(api.get_attachment(call(who, fetch)).await).ok()?;
+            let parts = answered(api.call(call(who, fetch)).await).ok()?;
             let parts: Vec<_> = parts.collect().await;
             parts.iter().any(|part| part.as_ref().is_ok_and(|part| part.chunk == PHOTO)).then_some(true)
         }
         NationalLooksBack => {
             let history = pb::HistoryRequest { context: why, alert_id: id, ..Default::default() };
-            Some(!answered(api.history(call(who, history)).await).ok()?.entries.is_empty())
+            Some(!answered(api.call(call(who, history)).await).ok()?.entries.is_empty())
         }
         NationalLists | NationalListsWhateverItsAge => {
             let list = pb::ListRequest { context: why, read, ..Default::default() };
-            Some(names(&answered(api.list(call(who, list)).await).ok()?.records))
+            Some(names(&answered(api.call(call(who, list)).await).ok()?.records))
         }
         OwnerReviews => {
             let before = Some(prost_types::Timestamp { seconds: 4_000_000_000, nanos: 0 });
             let due = pb::DueForReviewRequest { context: why, before, ..Default::default() };
-            Some(names(&answered(api.due_for_review(call(nca(), due)).await).ok()?.records))
+            Some(names(&answered(api.call(call(nca(), due)).await).ok()?.records))
         }
         PartnerExports => {
             let export = pb::ExportRequest { context: why, ..Default::default() };
-            let mut pages = answered(api.export(call(who, export)).await).ok()?;
+            let mut pages = answered(api.call(call(who, export)).await).ok()?;
             Some(names(&pages.next().await?.ok()?.records))
         }
         PartnerWatches => {
             let watch = pb::WatchRequest { context: why, cursor, ..Default::default() };
-            let mut said = answered(api.watch(stream(who, watch)).await).ok()?;
+            let mut said = answered(api.call(stream(who, watch)).await).ok()?;
             let message = timeout(Duration::from_secs(5), said.next()).await.ok()??.ok()?;
             let pb::watch_response::Item::Events(events) = message.item? else { return None };
             let upserts = |event: &pb::FeedEvent| matches!(event.change, Some(pb::feed_event::Change::Upsert(_)));
@@ -242,7 +237,7 @@ async fn stage(options: ApiOptions) -> (Cluster, AlertId, Begun) {
     let cluster = Cluster::with_learner(world.formed(3).await).await;
     cluster.put_agreement(&agreement_with_photos(AGREEMENT)).await;
     let export = pb::ExportRequest { context: under(AGREEMENT), ..Default::default() };
-    let mut pages = answered(cluster.api(LEADER).export(call(partner(), export)).await).unwrap();
+    let mut pages = answered(cluster.api(LEADER).call(call(partner(), export)).await).unwrap();
     let page = pages.next().await.unwrap().unwrap();
 
     let (id, _) = cluster.create_with_photo(1).await;
@@ -255,7 +250,7 @@ async fn stage(options: ApiOptions) -> (Cluster, AlertId, Begun) {
     };
     cluster.run(Command::Link { id: AlertId::from_bytes([9; 16]), link: link.encode_to_vec() }).await;
     let officer = caller(Role::Search, "met");
-    let searched = answered(cluster.api(LEADER).search(call(officer, search(context()))).await).unwrap();
+    let searched = answered(cluster.api(LEADER).call(call(officer, search(context()))).await).unwrap();
     let begun = Begun {
         id: id.to_string(),
         linked: linked.to_string(),
@@ -398,7 +393,7 @@ async fn a_session_goes_on_without_a_quorum_by_policy_alone_and_says_so() {
         };
         [1, 2, LEARNER].into_iter().for_each(|other| cluster.world.pipes.cut(FOLLOWER, other));
         sleep(Duration::from_secs(2)).await;
-        let answer = answered(node.search(call(caller(Role::Search, "met"), asked.clone())).await);
+        let answer = answered(node.call(call(caller(Role::Search, "met"), asked.clone())).await);
         if allowed {
             let told = answer.unwrap().answer.unwrap();
             assert_eq!((told.level(), told.without_quorum), (pb::ReadLevel::Session, true));
@@ -408,7 +403,7 @@ async fn a_session_goes_on_without_a_quorum_by_policy_alone_and_says_so() {
             assert_eq!(refusal_code(answer.map(tonic::Response::new)), "NO_QUORUM");
         }
         let foreign = pb::SearchRequest { context: under(AGREEMENT), ..asked };
-        assert_ne!(refusal_code(node.search(call(partner(), foreign)).await), "");
+        assert_ne!(refusal_code(node.call(call(partner(), foreign)).await), "");
     }
 }
 
@@ -424,7 +419,7 @@ async fn without_a_quorum_a_national_answer_says_that_it_is_local() {
     }
     sleep(Duration::from_secs(2)).await;
     let officer = caller(Role::Search, "met");
-    let answer = answered(cluster.api(FOLLOWER).search(call(officer, search(context()))).await).unwrap();
+    let answer = answered(cluster.api(FOLLOWER).call(call(officer, search(context()))).await).unwrap();
     assert_eq!(answer.sources[0].candidates.len(), 1);
     let told = answer.answer.unwrap();
     assert_eq!((told.level(), told.without_quorum, told.staleness_bound), (pb::ReadLevel::Local, true, None));
@@ -433,7 +428,7 @@ async fn without_a_quorum_a_national_answer_says_that_it_is_local() {
     let now = cluster.world.host(FOLLOWER).clock.wall_ms();
     assert!((1900..3000).contains(&(now - as_of)), "{} ms", now - as_of);
     let foreign = call(partner(), search(under(AGREEMENT)));
-    assert_eq!(refusal_code(cluster.api(FOLLOWER).search(foreign).await), "NO_QUORUM");
+    assert_eq!(refusal_code(cluster.api(FOLLOWER).call(foreign).await), "NO_QUORUM");
 }
 
 /// Searches whose work takes 1.5 s. Returns whether each shows the alert, or `None` if it failed.

@@ -2,11 +2,8 @@
 
 use std::time::Duration;
 
-use alert_core::{
-    alert::Role,
-    pb::{self, site_service_server::SiteService},
-};
-use alert_node::backend::AdminBackend;
+use alert_core::{alert::Role, pb};
+use alert_runtime::backend::AdminBackend;
 use tokio::time::sleep;
 
 use super::{caller, change, cluster::call, refusal, refusal_code};
@@ -55,7 +52,7 @@ async fn a_drained_site_does_not_lead_and_the_last_site_cannot_be_drained() {
     let world = cluster().await;
     let drain = async |sequence, role, site: &str, undo| {
         let request = pb::DrainSiteRequest { context: change(sequence), site: site.into(), undo };
-        world.api(2).drain(call(caller(role, "nca"), request)).await
+        world.api(2).call(call(caller(role, "nca"), request)).await
     };
     assert_eq!(refusal_code(drain(1, Role::Policy, "lon", false).await), "NOT_PERMITTED");
     assert!(refusal(drain(1, Role::Operator, "rome", false).await).2.ends_with("the sites are: edi, lon, man"));

@@ -11,10 +11,8 @@ use alert_core::{
         family::Family,
     },
 };
-use alert_node::{
-    backend::{AdminBackend, Store},
-    storage::engine::rocks::{RocksEngines, RocksSettings},
-};
+use alert_runtime::backend::{AdminBackend, Store};
+use alert_storage::engine::rocks::{RocksEngines, RocksSettings};
 use alert_synth::{codes::some_code, plain};
 use alert_test_support::files::holds_bytes;
 use prost::Message;

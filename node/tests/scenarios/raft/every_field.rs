@@ -6,24 +6,21 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
+use alert_api::{Api, Peer};
 use alert_core::{
     alert::{
         Caller, Role, RuleSet,
         attachment::{hash_of, hash_text},
     },
-    pb::{
-        self, agreement_service_server::AgreementService, alert_service_server::AlertService,
-        hit_service_server::HitService, rule_service_server::RuleService, source_service_server::SourceService,
-    },
+    pb,
     state::{
         RULE_KINDS,
         command::{Command, Proposal},
     },
 };
-use alert_node::{
-    api::{Api, Peer},
+use alert_raft::options::LogBounds;
+use alert_runtime::{
     backend::{AdminBackend, ForwardedCaller, Store, forward_answer, forward_request},
-    raft::options::LogBounds,
     seam::PeerIdentity,
 };
 use alert_test_support::filler::{Filler, fields_of, fields_set};
@@ -91,26 +88,23 @@ impl Client {
     async fn create(&mut self, alert: &pb::Alert, as_draft: bool) -> String {
         let context = self.context("ann");
         let request = pb::CreateRequest { context, alert: Some(alert.clone()), as_draft };
-        let answer = self.api.create(Self::request(bureau(), request)).await;
-        answer
-            .unwrap_or_else(|status| panic!("{status:?}: {:?}", alert_node::api::detail_of(&status)))
-            .into_inner()
-            .alert_id
+        let answer = self.api.call(Self::request(bureau(), request)).await;
+        answer.unwrap_or_else(|status| panic!("{status:?}: {:?}", alert_api::detail_of(&status))).into_inner().alert_id
     }
 
     async fn get(&mut self, id: &str) -> pb::GetResponse {
         let context = self.context("ann");
         let request = pb::GetRequest { context, alert_id: id.into(), with_links: true, ..Default::default() };
-        AlertService::get(&self.api, Self::request(bureau(), request)).await.unwrap().into_inner()
+        self.api.call(Self::request(bureau(), request)).await.unwrap().into_inner()
     }
 }
 
 macro_rules! call {
-    ($client:ident, $service:ident :: $method:ident, $caller:expr, $officer:expr, $request:ident { $($field:ident $(: $value:expr)?),* $(,)? }) => {{
+    ($client:ident, $caller:expr, $officer:expr, $request:ident { $($field:ident $(: $value:expr)?),* $(,)? }) => {{
         let context = $client.context($officer);
         let request = pb::$request { context, $($field $(: $value)?,)* ..Default::default() };
-        let answer = $service::$method(&$client.api, Client::request($caller, request)).await;
-        answer.unwrap_or_else(|status| panic!("{status:?}: {:?}", alert_node::api::detail_of(&status))).into_inner()
+        let answer = $client.api.call(Client::request($caller, request)).await;
+        answer.unwrap_or_else(|status| panic!("{status:?}: {:?}", alert_api::detail_of(&status))).into_inner()
     }};
 }
 
@@ -121,15 +115,15 @@ async fn everything(client: &mut Client, ids: &[String], hit_id: &str) -> Vec<(S
         let answer = client.get(id).await;
         found.push((format!("alert {id}"), answer.record.unwrap().encode_to_vec()));
         found.extend(answer.links.iter().map(|link| (format!("link {}", link.id), link.encode_to_vec())));
-        let history = call!(client, AlertService::history, bureau(), "ann", HistoryRequest { alert_id: id.clone() });
+        let history = call!(client, bureau(), "ann", HistoryRequest { alert_id: id.clone() });
         found.extend(history.entries.iter().map(|entry| (format!("history of {id}"), entry.encode_to_vec())));
     }
-    let hit = call!(client, HitService::get, bureau(), "ann", GetHitRequest { hit_id: hit_id.into() });
+    let hit = call!(client, bureau(), "ann", GetHitRequest { hit_id: hit_id.into() });
     found.push(("hit".into(), hit.hit.unwrap().encode_to_vec()));
-    let agreements = call!(client, AgreementService::list, policy(), "pol", ListAgreementsRequest {});
+    let agreements = call!(client, policy(), "pol", ListAgreementsRequest {});
     found.extend(agreements.agreements.iter().map(|one| (format!("agreement {}", one.id), one.encode_to_vec())));
     for kind in RULE_KINDS.into_iter().chain([pb::RuleKind::LiveSources]) {
-        let rules = call!(client, RuleService::get, policy(), "pol", GetRulesRequest { kind: kind as i32 });
+        let rules = call!(client, policy(), "pol", GetRulesRequest { kind: kind as i32 });
         found.push((format!("rules {kind:?}"), rules.rules.unwrap().encode_to_vec()));
     }
     found
@@ -137,12 +131,6 @@ async fn everything(client: &mut Client, ids: &[String], hit_id: &str) -> Vec<(S
 
 /// A live source with every field set.
 async fn put_live_source(client: &mut Client) {
-    // It needs the same feature version as source records.
-    let deadline = soon(60);
-    while !call!(client, SourceService::list, policy(), "pol", ListSourcesRequest {}).is_enabled {
-        assert!(tokio::time::Instant::now() < deadline, "the feature version was not enabled");
-        tokio::time::sleep(std::time::Duration::from_millis(100)).await;
-    }
     let sources = vec![pb::LiveSource {
         name: "ABROAD".into(),
         party: Some(pb::Party::new("NL")),
@@ -156,7 +144,7 @@ async fn put_live_source(client: &mut Client) {
         deadline_ms: 300,
     }];
     let rules = Some(pb::Rules { version: 1, rules: Some(pb::rules::Rules::LiveSources(pb::LiveSources { sources })) });
-    assert_eq!(call!(client, RuleService::put, policy(), "pol", PutRulesRequest { rules: rules.clone() }).rules, rules);
+    assert_eq!(call!(client, policy(), "pol", PutRulesRequest { rules: rules.clone() }).rules, rules);
 }
 
 /// Alerts about a person, an organisation and objects, with every field that a caller can set.
@@ -280,14 +268,8 @@ async fn every_field_of_every_stored_message_comes_back_through_restart_snapshot
 
     // The way of the first through its life, so that the store's own section is full as well.
     let id = ids[0].clone();
-    call!(client, AlertService::submit, bureau(), "ann", SubmitRequest { alert_id: id.clone(), note: "ready".into() });
-    call!(
-        client,
-        AlertService::approve,
-        bureau(),
-        "ben",
-        ApproveRequest { alert_id: id.clone(), note: "right".into() }
-    );
+    call!(client, bureau(), "ann", SubmitRequest { alert_id: id.clone(), note: "ready".into() });
+    call!(client, bureau(), "ben", ApproveRequest { alert_id: id.clone(), note: "right".into() });
     let hash = hash_of(PHOTO);
     let alert_id = id.parse().unwrap();
     let chunk = Command::PutAttachmentChunk { id: alert_id, hash, number: 0, bytes: PHOTO.to_vec() };
@@ -298,7 +280,6 @@ async fn every_field_of_every_stored_message_comes_back_through_restart_snapshot
     let until = Some(alert_core::alert::time::from_ms(super::world::START_MS + 200 * 86_400_000));
     call!(
         client,
-        AlertService::extend,
         bureau(),
         "ann",
         ExtendRequest { alert_id: id.clone(), until, reviewed_by: "ann".into(), assessment: "still missing".into() }
@@ -308,7 +289,7 @@ async fn every_field_of_every_stored_message_comes_back_through_restart_snapshot
     alerts[0].core.as_mut().unwrap().requested_expiry = until;
     let expected_version = client.get(&id).await.record.unwrap().info.unwrap().version;
     let alert = Some(pb::Alert { id: id.clone(), ..alerts[0].clone() });
-    call!(client, AlertService::update, bureau(), "ann", UpdateRequest { alert, expected_version });
+    call!(client, bureau(), "ann", UpdateRequest { alert, expected_version });
     let fr = filler.party("FR");
     filler.set("Restriction.territories", Value::List(vec![fr]));
     // Only a flag has an action, and no flag reaches the whole person.
@@ -316,20 +297,8 @@ async fn every_field_of_every_stored_message_comes_back_through_restart_snapshot
     let kind = pb::RestrictionKind::Suspended.into();
     let suspension = pb::Restriction { kind, substitute_action: None, ..filled.clone() };
     for (restriction, restriction_number) in [(pb::Restriction { whole_person: None, ..filled }, 1), (suspension, 2)] {
-        call!(
-            client,
-            AlertService::restrict,
-            bureau(),
-            "ann",
-            RestrictRequest { alert_id: id.clone(), restriction: Some(restriction) }
-        );
-        call!(
-            client,
-            AlertService::lift_restriction,
-            bureau(),
-            "ann",
-            LiftRestrictionRequest { alert_id: id.clone(), restriction_number }
-        );
+        call!(client, bureau(), "ann", RestrictRequest { alert_id: id.clone(), restriction: Some(restriction) });
+        call!(client, bureau(), "ann", LiftRestrictionRequest { alert_id: id.clone(), restriction_number });
     }
     let child = {
         let mut child = alerts[2].clone();
@@ -342,7 +311,6 @@ async fn every_field_of_every_stored_message_comes_back_through_restart_snapshot
     ids.push(child);
     let linked = call!(
         client,
-        AlertService::link,
         bureau(),
         "ann",
         LinkRequest {
@@ -363,26 +331,14 @@ async fn every_field_of_every_stored_message_comes_back_through_restart_snapshot
     let vehicle = filler.code("object-class", "vehicle");
     filler.set("Object.class", vehicle);
     let hit: pb::Hit = filler.fill("Hit");
-    let reported = call!(client, HitService::report, bureau(), "ann", ReportHitRequest { hit: Some(hit.clone()) });
+    let reported = call!(client, bureau(), "ann", ReportHitRequest { hit: Some(hit.clone()) });
     let hit_id = reported.hit.unwrap().id;
-    call!(
-        client,
-        HitService::answer,
-        bureau(),
-        "ann",
-        AnswerHitRequest { hit_id: hit_id.clone(), text: "thanks".into() }
-    );
-    let stored = call!(client, HitService::get, bureau(), "ann", GetHitRequest { hit_id: hit_id.clone() }).hit.unwrap();
+    call!(client, bureau(), "ann", AnswerHitRequest { hit_id: hit_id.clone(), text: "thanks".into() });
+    let stored = call!(client, bureau(), "ann", GetHitRequest { hit_id: hit_id.clone() }).hit.unwrap();
     assert_eq!((&stored.report, &stored.outcome), (&hit.report, &hit.outcome));
 
     let agreement = agreement(&mut filler);
-    let put = call!(
-        client,
-        AgreementService::put,
-        policy(),
-        "pol",
-        PutAgreementRequest { agreement: Some(agreement.clone()) }
-    );
+    let put = call!(client, policy(), "pol", PutAgreementRequest { agreement: Some(agreement.clone()) });
     let kept = put.agreement.unwrap();
     assert_eq!(pb::Agreement { state: 0, version: 0, ..kept.clone() }, agreement);
     // A code that is no longer used: the shipped lists have none.
@@ -390,18 +346,11 @@ async fn every_field_of_every_stored_message_comes_back_through_restart_snapshot
     let Some(pb::rules::Rules::CodeLists(documents)) = &mut lists.rules else { panic!("code lists come first") };
     let reasons = documents.lists.iter_mut().find(|list| list.name == "reason").unwrap();
     reasons.entries.push(pb::CodeEntry { value: "retired".into(), withdrawn: true, ..reasons.entries[0].clone() });
-    let put = call!(
-        client,
-        RuleService::put,
-        policy(),
-        "pol",
-        PutRulesRequest { rules: Some(lists.clone()), expected_version: 1 }
-    );
+    let put = call!(client, policy(), "pol", PutRulesRequest { rules: Some(lists.clone()), expected_version: 1 });
     assert_eq!(pb::Rules { version: 1, ..put.rules.unwrap() }, lists);
     put_live_source(&mut client).await;
     call!(
         client,
-        AlertService::cancel,
         bureau(),
         "ann",
         CancelRequest {
@@ -449,7 +398,7 @@ async fn every_field_of_every_stored_message_comes_back_through_restart_snapshot
         content_hash: hash_text(&hash),
         ..Default::default()
     };
-    let mut stream = other.api.get_attachment(Client::request(bureau(), request)).await.unwrap().into_inner();
+    let mut stream = other.api.call(Client::request(bureau(), request)).await.unwrap().into_inner();
     let mut photo = Vec::new();
     while let Some(message) = stream.next().await {
         photo.extend(message.unwrap().chunk);
@@ -458,7 +407,7 @@ async fn every_field_of_every_stored_message_comes_back_through_restart_snapshot
 
     // Out of one cluster and into another, by the lines that tools write and read.
     let request = pb::ExportRequest { context: client.context("ann"), ..Default::default() };
-    let mut stream = client.api.export(Client::request(bureau(), request)).await.unwrap().into_inner();
+    let mut stream = client.api.call(Client::request(bureau(), request)).await.unwrap().into_inner();
     let mut exported = Vec::new();
     while let Some(message) = stream.next().await {
         exported.extend(message.unwrap().records);
@@ -497,18 +446,11 @@ async fn every_field_of_every_stored_message_comes_back_through_restart_snapshot
     let proof: pb::PurgeProof = filler.fill("PurgeProof");
     call!(
         client,
-        AgreementService::end,
         policy(),
         "pol",
         EndAgreementRequest { agreement_id: agreement.id.clone(), purge_proof: Some(proof.clone()) }
     );
-    let ended = call!(
-        other,
-        AgreementService::get,
-        policy(),
-        "pol",
-        GetAgreementRequest { agreement_id: agreement.id.clone() }
-    );
+    let ended = call!(other, policy(), "pol", GetAgreementRequest { agreement_id: agreement.id.clone() });
     assert_eq!(ended.agreement.unwrap().purge_proof, Some(proof));
 }
 

@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
-use alert_node::{
+use alert_runtime::{
     backend::{AdminBackend, Level},
     health::Condition,
     limits::WORK_STALENESS_MAX,
     seam::Lane,
-    storage::types::NodeId,
 };
+use alert_storage::types::NodeId;
 use tokio::time::{Instant, sleep};
 
 use super::world::World;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use alert_node::backend::{AdminBackend, Level, Store};
+use alert_runtime::backend::{AdminBackend, Level, Store};
 use alert_test_support::proposals::creation;
 use tokio::time::sleep;
 

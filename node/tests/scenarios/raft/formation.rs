@@ -12,16 +12,16 @@ use alert_core::{
     },
     state::{is_founded, read_audit_anchors},
 };
-use alert_node::{
+use alert_raft::{
+    limits::RAFT_MESSAGE_BYTES_MAX,
+    transport::{channel::Channel, wire::WIRE_VERSION},
+};
+use alert_runtime::{
     backend::{AdminBackend, AdminError, AuditEntry, AuditSink, Level, Store},
     health::Condition,
-    raft::{
-        limits::RAFT_MESSAGE_BYTES_MAX,
-        transport::{channel::Channel, wire::WIRE_VERSION},
-    },
     seam::{Lane, PeerTarget},
-    storage::types::{Membership, NodeId, Payload},
 };
+use alert_storage::types::{Membership, NodeId, Payload};
 use tokio::{task::AbortHandle, time::sleep};
 use tonic::Code;
 
@@ -223,7 +223,7 @@ async fn a_removed_node_is_refused_by_those_that_stay() {
         .await;
     let term = world.admin(1).status().await.unwrap().term;
     sleep(Duration::from_secs(10)).await;
-    assert!(world.node(3).read(alert_node::backend::Level::Local, soon(1)).await.is_err(), "no erasure reaches it");
+    assert!(world.node(3).read(alert_runtime::backend::Level::Local, soon(1)).await.is_err(), "no erasure reaches it");
     assert_eq!(world.admin(1).status().await.unwrap().term, term, "nobody was disturbed");
     assert!(!*world.node(3).ready().borrow());
     world.write(1, 7, 1).await.unwrap().unwrap();

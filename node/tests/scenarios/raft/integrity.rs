@@ -6,12 +6,12 @@ use alert_core::{
     mutants::Mutant,
     state::{View, family::Family},
 };
-use alert_node::{
+use alert_runtime::{
     backend::{AdminBackend, Level, ReadError, Store},
     health::Condition,
-    storage::{
-        backup, backup::BackupError, data_directory::DirectoryOptions, engine::memory::MemoryEngines, types::NodeId,
-    },
+};
+use alert_storage::{
+    backup, backup::BackupError, data_directory::DirectoryOptions, engine::memory::MemoryEngines, types::NodeId,
 };
 use alert_test_support::proposals::{alert_id, creation};
 use tokio::time::sleep;
@@ -47,7 +47,7 @@ async fn diverge(world: &World) {
 #[cfg_attr(not(debug_assertions), ignore = "needs the planted bugs")]
 #[tokio::test(start_paused = true)]
 async fn a_diverged_node_stops_serving_also_as_leader_and_after_a_restart() {
-    use alert_node::backend::AdminBackend;
+    use alert_runtime::backend::AdminBackend;
     for leader in [1, 2] {
         let mut world = World::of(3).await;
         if leader != 1 {

@@ -6,11 +6,11 @@ use alert_core::{
     pb,
     state::command::{Command, Proposal, Rejection},
 };
-use alert_node::{
+use alert_runtime::{
     backend::{AdminBackend, Leadership, Level, ProposeError, Store},
     seam::Lane,
-    storage::types::NodeId,
 };
+use alert_storage::types::NodeId;
 use alert_test_support::files::write_ahead_log;
 use prost::Message;
 use tokio::time::{Instant, sleep};

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use alert_core::state::command::{Command, Proposal};
-use alert_node::{
+use alert_runtime::{
     backend::{Level, Store},
     health::Condition,
 };

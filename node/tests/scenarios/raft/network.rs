@@ -14,25 +14,25 @@ use std::{
 };
 
 use alert_core::pb::{RaftFrame, raft_service_client::RaftServiceClient};
-use alert_node::{
-    backend::{AdminBackend, Level, Store},
-    raft::{
-        Timings,
-        limits::APPEND_WINDOW,
-        network::Network,
-        options::LogBounds,
-        snapshot::send::SnapshotSender,
-        transport::{
-            append_stream::{AppendLink, LinkError},
-            channel::Channel,
-            clocks::VoterClocks,
-            handshake::Hello,
-            peers::Peers,
-        },
+use alert_raft::{
+    Timings,
+    limits::APPEND_WINDOW,
+    network::Network,
+    options::LogBounds,
+    snapshot::send::SnapshotSender,
+    transport::{
+        append_stream::{AppendLink, LinkError},
+        channel::Channel,
+        clocks::VoterClocks,
+        handshake::Hello,
+        peers::Peers,
     },
-    seam::{Connector, Io, Lane, PeerTarget, SystemClock},
-    storage::types::Node,
 };
+use alert_runtime::{
+    backend::{AdminBackend, Level, Store},
+    seam::{Connector, Io, Lane, PeerTarget, SystemClock},
+};
+use alert_storage::types::Node;
 use bytes::Bytes;
 use futures::{FutureExt, StreamExt, future::BoxFuture};
 use http::Uri;

@@ -7,10 +7,8 @@ use alert_core::{
     search::index::key::version_of,
     state::{IndexBuild, View, index_families, scan_from},
 };
-use alert_node::{
-    backend::{AdminBackend, Store},
-    storage::types::NodeId,
-};
+use alert_runtime::backend::{AdminBackend, Store};
+use alert_storage::types::NodeId;
 use tokio::time::sleep;
 
 use super::{

@@ -16,10 +16,8 @@ use alert_core::{
         normaliser_in_force, read_label, read_rules,
     },
 };
-use alert_node::{
-    backend::Store,
-    storage::{state::Release, types::NodeId},
-};
+use alert_runtime::backend::Store;
+use alert_storage::{state::Release, types::NodeId};
 use alert_synth::{
     Generator,
     perturb::{Fault, Perturb},

@@ -14,10 +14,8 @@ use std::{
 };
 
 use alert_core::alert::{Caller, Role};
-use alert_node::{
-    seam::{Accepted, Connector, Io, Listener, PeerIdentity, PeerTarget, Ridden, Rider},
-    storage::types::NodeId,
-};
+use alert_runtime::seam::{Accepted, Connector, Io, Listener, PeerIdentity, PeerTarget, Ridden, Rider};
+use alert_storage::types::NodeId;
 use tokio::{io::duplex, sync::mpsc};
 use tokio_util::{
     io::InspectWriter,

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use alert_core::pb;
-use alert_node::{backend::AdminBackend, health::Condition, seam::Lane};
+use alert_runtime::{backend::AdminBackend, health::Condition, seam::Lane};
 use tokio::time::{sleep, timeout};
 
 use super::world::{World, soon};

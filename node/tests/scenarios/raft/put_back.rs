@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use alert_node::{backend::Store, health::Condition, storage::data_directory::WAY_OUT};
+use alert_runtime::{backend::Store, health::Condition};
+use alert_storage::data_directory::WAY_OUT;
 use tokio::time::sleep;
 
 use super::world::World;

@@ -1,6 +1,6 @@
 //! The readiness that the monitor derives from consensus.
 
-use alert_node::{backend::AdminBackend, health::Condition};
+use alert_runtime::{backend::AdminBackend, health::Condition};
 
 use super::world::{World, soon};
 

@@ -12,9 +12,9 @@ use alert_core::{
         next_due_ms, rule_kind,
     },
 };
-use alert_node::{
+use alert_raft::transport::clocks::SAMPLE_AGE_MAX;
+use alert_runtime::{
     backend::{AdminBackend, Level, ReadError, ReadHandle, Store},
-    raft::transport::clocks::SAMPLE_AGE_MAX,
     seam::Lane,
 };
 use alert_test_support::proposals::{alert_id, creation};

@@ -1,9 +1,7 @@
 //! At the same revision, every node returns the same candidates and truncation flags, byte for byte.
 
-use alert_node::{
-    backend::{AdminBackend, Store},
-    storage::types::NodeId,
-};
+use alert_runtime::backend::{AdminBackend, Store};
+use alert_storage::types::NodeId;
 
 use super::{
     persons::{Answers, NEW, NEW_RELEASE, ask, load, normalisers, questions, want},

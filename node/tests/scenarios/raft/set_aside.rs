@@ -1,13 +1,11 @@
 //! The reasons for which consensus sets data aside, as storage reads them.
 
 use alert_audit::OPEN_ENDED;
-use alert_node::{
-    raft::transport::handshake::HelloError,
-    seam::Host,
-    storage::{
-        data_directory::DirectoryOptions,
-        set_aside::{Disks, FOLDER, SUPERSEDED},
-    },
+use alert_raft::transport::handshake::HelloError;
+use alert_runtime::seam::Host;
+use alert_storage::{
+    data_directory::DirectoryOptions,
+    set_aside::{Disks, FOLDER, SUPERSEDED},
 };
 
 #[test]

@@ -2,14 +2,14 @@
 
 use std::{convert::Infallible, time::Duration};
 
-use alert_node::{
+use alert_raft::read::confirm;
+use alert_runtime::{
     backend::{AdminBackend, Leadership, Level, Store},
     health::Condition,
     limits::SERVED_STALENESS_MAX,
-    raft::read::confirm,
     seam::Lane,
-    storage::types::NodeId,
 };
+use alert_storage::types::NodeId;
 use futures::{StreamExt, future::join_all, stream};
 use tokio::time::{Instant, sleep};
 

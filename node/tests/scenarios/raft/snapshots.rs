@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use alert_node::{backend::AdminBackend, seam::Lane};
+use alert_runtime::{backend::AdminBackend, seam::Lane};
 use tokio::time::sleep;
 
 use super::world::{World, soon};

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use alert_node::{
+use alert_runtime::{
     backend::{AdminBackend, AdminError},
     health::Condition,
 };

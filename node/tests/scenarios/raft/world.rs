@@ -10,6 +10,7 @@ use std::{
     time::Duration,
 };
 
+use alert_api::{Api, ApiOptions, TokenSealer};
 use alert_core::{
     alert::{Caller, Role},
     codec, pb,
@@ -19,23 +20,24 @@ use alert_core::{
     },
 };
 use alert_node::{
-    api::{Api, ApiOptions, TokenSealer},
     assembly::{Assembly, AssemblyError, Blueprint, Extras},
     audit::AuditOptions,
-    backend::{AdminBackend, Leadership, Level, ProposeError, ReadError, ReadHandle, Store},
     cluster::Admin,
+    recovery::rejoin::Rejoin,
+};
+use alert_raft::{RaftNode, RaftOptions, Timings, options::LogBounds, time_guard::TimeBounds};
+use alert_runtime::{
+    backend::{AdminBackend, Leadership, Level, ProposeError, ReadError, ReadHandle, Store},
     health::Health,
-    raft::{RaftNode, RaftOptions, Timings, options::LogBounds, time_guard::TimeBounds},
-    rejoin::Rejoin,
     seam::{Accepted, Blocking, Clock, Host, Lane, OsRandom, PeerIdentity, RealFiles},
-    storage::{
-        Stopped, Storage,
-        data_directory::DirectoryOptions,
-        engine::{Engines, memory::MemoryEngines},
-        recover,
-        state::Release,
-        types::{Node, NodeId},
-    },
+};
+use alert_storage::{
+    Stopped, Storage,
+    data_directory::DirectoryOptions,
+    engine::{Engines, memory::MemoryEngines},
+    recover,
+    state::Release,
+    types::{Node, NodeId},
 };
 pub use alert_test_support::START_MS;
 use alert_test_support::{MemoryListener, files::copy_tree};
@@ -138,7 +140,7 @@ pub fn kinds() -> Vec<(&'static str, MakeEngines)> {
     vec![
         ("memory", |host| Arc::new(MemoryEngines::new(host.files.clone()))),
         #[cfg(feature = "rocksdb")]
-        ("rocksdb", |_| Arc::new(alert_node::storage::engine::rocks::RocksEngines::new(Default::default()))),
+        ("rocksdb", |_| Arc::new(alert_storage::engine::rocks::RocksEngines::new(Default::default()))),
     ]
 }
 
@@ -146,7 +148,7 @@ pub fn kinds() -> Vec<(&'static str, MakeEngines)> {
 async fn open(parts: impl Fn() -> (Blueprint, Extras)) -> Result<Assembly, AssemblyError> {
     for _ in 0..1000 {
         let (blueprint, extras) = parts();
-        match Assembly::open_with(blueprint, extras).await {
+        match Assembly::open(blueprint, extras).await {
             Err(error) if error.to_string().contains("in use") => sleep(Duration::from_millis(1)).await,
             opened => return opened,
         }
@@ -265,7 +267,7 @@ impl World {
         }
     }
 
-    pub async fn join(&self, leader: NodeId, id: NodeId) -> Result<(), alert_node::backend::AdminError> {
+    pub async fn join(&self, leader: NodeId, id: NodeId) -> Result<(), alert_runtime::backend::AdminError> {
         let data_centre = self.sites.get(&id).copied().unwrap_or("a").into();
         self.admin(leader)
             .add_learner(pb::AddLearnerRequest { data_centre, ..Self::join_request(id) }, soon(10))

@@ -98,32 +98,3 @@ async fn the_wrong_user_is_refused_before_any_file_is_written() {
     assert_refused(site.restore(&new, &[]), "belongs to user 4242");
     assert_eq!([listing(&old), listing(&new)], before);
 }
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_old_node_that_cannot_report_a_later_epoch_does_not_serve() {
-    let site = Site::new(1);
-    let old = site.node(1);
-    old.set_environment("ALERTD_FIRST_FEATURE_VERSION", "0");
-    site.give_store(&old);
-    old.start().unwrap();
-    form_when_serving(&site.cluster).await;
-    old.wait_for_log("backup stored").await.unwrap();
-    site.shipped().await;
-    old.kill().unwrap();
-    let new = site.new_node();
-    site.give_store(&new);
-    site.restore(&new, &[]).shows(&["restored"]);
-    new.start().unwrap();
-    new.wait_for_log("backup stored").await.unwrap();
-    site.shipped().await;
-    new.kill().unwrap();
-
-    old.start().unwrap();
-    until_not_ready(&old, "restored or recovered elsewhere").await;
-    site.later_positions().iter().for_each(|it| fs::remove_file(it).unwrap());
-    old.wait_for_log("failed to tell the cluster").await.unwrap();
-    until_not_ready(&old, "restored or recovered elsewhere").await;
-    site.operator(&["cluster", "finalise-upgrade", "--yes", "--node", &old.client_address().unwrap()])
-        .shows(&["it was 0"]);
-    assert!(!site.verdict_at(&old, 1).await.is_complete());
-}

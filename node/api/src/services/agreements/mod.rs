@@ -7,40 +7,22 @@ mod usage;
 
 use alert_core::{
     alert::{ReceivedState, time::from_ms, validate::validate_agreement},
-    pb::{self, agreement_service_server::AgreementService},
-    state::{
-        AGREEMENT_DUTIES_LEVEL, View, command::Command, purge_order, read_agreement, read_agreements,
-        read_command_level, read_received_sources,
-    },
+    pb,
+    state::{View, command::Command, purge_order, read_agreement, read_agreements, read_received_sources},
 };
 use prost::Message;
 
-use super::service;
 use crate::{
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
+        api::Api,
+        call::Call,
         read::Reading,
         redact::{free_text, short_text},
-        unary::{Api, Operate},
+        unary::Operate,
         write::{Judge, Judged},
     },
-    request::{call::Call, operations, operations::Operation},
 };
-
-service! {
-    AgreementService {
-        put(PutAgreementRequest) -> AgreementResponse;
-        get(GetAgreementRequest) -> AgreementResponse;
-        list(ListAgreementsRequest) -> ListAgreementsResponse;
-        suspend(SuspendAgreementRequest) -> AgreementResponse;
-        resume(ResumeAgreementRequest) -> AgreementResponse;
-        end(EndAgreementRequest) -> AgreementResponse;
-        report(AgreementReportRequest) -> AgreementReport;
-        usage(AgreementUsageRequest) -> AgreementUsage;
-        get_purge_order(GetPurgeOrderRequest) -> PurgeOrderResponse;
-        confirm_purge(ConfirmPurgeRequest) -> PurgeOrderResponse;
-    }
-}
 
 impl Api {
     /// Proposes a change of an agreement and reads it back.
@@ -87,15 +69,6 @@ pub(super) fn named_agreement(reading: &Reading, id: &str) -> ApiResult<pb::Agre
     read_agreement(&*reading.handle.view, id)?.ok_or_else(|| ApiError::not_found("agreement"))
 }
 
-/// Rejects a request that nodes of an older release would apply differently.
-fn require_duties(reading: &Reading, what: &str) -> ApiResult<()> {
-    if read_command_level(&*reading.handle.view)? >= AGREEMENT_DUTIES_LEVEL {
-        return Ok(());
-    }
-    let message = format!("{what} need feature version {AGREEMENT_DUTIES_LEVEL}; upgrade every node first");
-    Err(ApiError::new(ErrorCode::Unimplemented, message))
-}
-
 /// A proof of purge whose texts are fit to be stored. `path` is its field in the request.
 fn checked_proof(path: &str, proof: &pb::PurgeProof) -> ApiResult<pb::PurgeProof> {
     Ok(pb::PurgeProof {
@@ -122,18 +95,12 @@ impl Judge for pb::PutAgreementRequest {
         let agreement = here.canonical(agreement);
         let faults = validate_agreement(&agreement, &here.rules);
         let warnings = ApiError::unless_valid(ErrorCode::RecordInvalid, "agreement", faults)?;
-        if agreement.received.is_some() || agreement.purge_within.is_some() {
-            require_duties(here, "the fields received and purge_within")?;
-        }
         let (agreement, expected_version) = (agreement.encode_to_vec(), self.expected_version);
         Ok((Command::PutAgreement { agreement, expected_version }, warnings))
     }
 }
 
 impl Operate for pb::PutAgreementRequest {
-    const OPERATION: &'static Operation = &operations::PUT_AGREEMENT;
-    type Reply = pb::AgreementResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let id = self.agreement.as_ref().map_or("", |it| &it.id);
         api.change_agreement(call, id, |here| self.judge(api, here)).await
@@ -141,9 +108,6 @@ impl Operate for pb::PutAgreementRequest {
 }
 
 impl Operate for pb::GetAgreementRequest {
-    const OPERATION: &'static Operation = &operations::GET_AGREEMENT;
-    type Reply = pb::AgreementResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let reading = api.reading(call, self.read.as_ref()).await?;
         let agreement = named_agreement(&reading, &self.agreement_id)?;
@@ -155,9 +119,6 @@ impl Operate for pb::GetAgreementRequest {
 }
 
 impl Operate for pb::ListAgreementsRequest {
-    const OPERATION: &'static Operation = &operations::LIST_AGREEMENTS;
-    type Reply = pb::ListAgreementsResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let reading = api.reading(call, self.read.as_ref()).await?;
         let agreements = read_agreements(&*reading.handle.view)?;
@@ -167,27 +128,18 @@ impl Operate for pb::ListAgreementsRequest {
 }
 
 impl Operate for pb::SuspendAgreementRequest {
-    const OPERATION: &'static Operation = &operations::SUSPEND_AGREEMENT;
-    type Reply = pb::AgreementResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         api.set_agreement_state(call, &self.agreement_id, pb::AgreementState::Suspended, None).await
     }
 }
 
 impl Operate for pb::ResumeAgreementRequest {
-    const OPERATION: &'static Operation = &operations::RESUME_AGREEMENT;
-    type Reply = pb::AgreementResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         api.set_agreement_state(call, &self.agreement_id, pb::AgreementState::Active, None).await
     }
 }
 
 impl Operate for pb::EndAgreementRequest {
-    const OPERATION: &'static Operation = &operations::END_AGREEMENT;
-    type Reply = pb::AgreementResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let proof = self.purge_proof.as_ref().map(|proof| -> ApiResult<Vec<u8>> {
             let mut proof = checked_proof("purge_proof", proof)?;

@@ -11,15 +11,10 @@ use alert_core::{
 use alert_runtime::backend::Level;
 use prost::Message;
 
-use super::{checked_proof, require_duties};
+use super::checked_proof;
 use crate::{
     errors::{ApiError, ApiResult, ErrorCode},
-    pipeline::{
-        read::Reading,
-        unary::{Api, Operate},
-    },
-    request::{call::Call, operations, operations::Operation},
-    services::exchange,
+    pipeline::{api::Api, call::Call, read::Reading, unary::Operate},
 };
 
 pub fn own_agreement(reading: &Reading) -> ApiResult<&pb::Agreement> {
@@ -56,9 +51,6 @@ fn response(
 }
 
 impl Operate for pb::GetPurgeOrderRequest {
-    const OPERATION: &'static Operation = &operations::GET_PURGE_ORDER;
-    type Reply = pb::PurgeOrderResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let reading = api.reading_at(call, Level::Linearizable).await?;
         let agreement = own_agreement(&reading)?;
@@ -67,20 +59,16 @@ impl Operate for pb::GetPurgeOrderRequest {
 }
 
 impl Operate for pb::ConfirmPurgeRequest {
-    const OPERATION: &'static Operation = &operations::CONFIRM_PURGE;
-    type Reply = pb::PurgeOrderResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let proof = required_proof(self.proof.as_ref())?;
         let reading = api.reading_at(call, Level::Linearizable).await?;
         let agreement = own_agreement(&reading)?;
         let id = agreement.id.clone();
-        let command = if exchange::is_enabled(&reading)? && order(&reading, agreement)?.is_some() {
+        let command = if order(&reading, agreement)?.is_some() {
             ExchangeCommand::ProvePurge { agreement: id, holder: call.caller().clone(), id: String::new(), proof }
                 .into()
         } else if agreement.state() == pb::AgreementState::Ended {
             // An end is permanent, so after this check the command cannot end the agreement.
-            require_duties(&reading, "proofs from partners")?;
             Command::SetAgreementState { id, state: agreement.state, purge_proof: Some(proof) }
         } else {
             return Err(ApiError::new(ErrorCode::WrongState, "the agreement has not ended, so no purge is ordered"));

@@ -20,19 +20,11 @@ use super::named_agreement;
 use crate::{
     admission::Class,
     errors::ApiResult,
-    pipeline::{
-        read::Reading,
-        unary::{Api, Operate},
-        worker::Gone,
-    },
-    request::{call::Call, operations, operations::Operation},
+    pipeline::{api::Api, call::Call, read::Reading, unary::Operate, worker::Gone},
     services::{alerts::Room, statistics::time_range},
 };
 
 impl Operate for pb::AgreementReportRequest {
-    const OPERATION: &'static Operation = &operations::REPORT_AGREEMENT;
-    type Reply = pb::AgreementReport;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let span = time_range(&self.from, &self.until)?;
         let reading = api.reading(call, self.read.as_ref()).await?;

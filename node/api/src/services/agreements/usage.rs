@@ -12,12 +12,7 @@ use super::named_agreement;
 use crate::{
     admission::Class,
     errors::{ApiError, ApiResult},
-    pipeline::{
-        read::Reading,
-        unary::{Api, Operate},
-        worker::Gone,
-    },
-    request::{call::Call, operations, operations::Operation},
+    pipeline::{api::Api, call::Call, read::Reading, unary::Operate, worker::Gone},
     services::{
         alerts::{Page, Room},
         statistics::time_range,
@@ -27,9 +22,6 @@ use crate::{
 const RECOGNISED_MAX: usize = 1000;
 
 impl Operate for pb::AgreementUsageRequest {
-    const OPERATION: &'static Operation = &operations::AGREEMENT_USAGE;
-    type Reply = pb::AgreementUsage;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let span = time_range(&self.from, &self.until)?;
         let asked = Self { page_token: Vec::new(), ..self.clone() }.encode_to_vec();
@@ -78,9 +70,6 @@ impl Api {
 }
 
 impl Operate for pb::RecogniseAlertsRequest {
-    const OPERATION: &'static Operation = &operations::RECOGNISE_ALERTS;
-    type Reply = pb::RecognisedAlerts;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         if self.alerts.len() > RECOGNISED_MAX {
             return Err(ApiError::field(

@@ -4,40 +4,20 @@ use std::collections::BTreeSet;
 
 use alert_core::{
     alert::rules::lists,
-    pb::{self, approval_service_server::ApprovalService},
-    state::{APPROVAL_LEVEL, approval::read_rule, command::Command},
+    pb,
+    state::{approval::read_rule, command::Command},
 };
 
-use super::{
-    content::{check_update, prepare_update},
-    service,
-};
+use super::content::{check_update, prepare_update};
 use crate::{
     errors::ApiResult,
-    pipeline::{
-        redact::known,
-        unary::{Api, Operate},
-    },
-    request::{call::Call, operations, operations::Operation},
-    services::exchange::require_level,
+    pipeline::{api::Api, call::Call, redact::known, unary::Operate},
 };
 
-service! {
-    ApprovalService {
-        draft_change(DraftChangeRequest) -> WriteResponse;
-        get_rule(GetApprovalRuleRequest) -> ApprovalRule;
-        put_rule(PutApprovalRuleRequest) -> ApprovalRule;
-    }
-}
-
 impl Operate for pb::DraftChangeRequest {
-    const OPERATION: &'static Operation = &operations::DRAFT_CHANGE;
-    type Reply = pb::WriteResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let (of, expected_version) = (check_update(&self.alert, self.expected_version)?, self.expected_version);
         api.change(call, |here| {
-            require_level(here, APPROVAL_LEVEL)?;
             let prepared = prepare_update(api, here, of, &self.alert)?;
             let command = Command::DraftChange { id: api.new_id(), of, expected_version, alert: prepared.content };
             Ok((command, prepared.warnings))
@@ -47,9 +27,6 @@ impl Operate for pb::DraftChangeRequest {
 }
 
 impl Operate for pb::GetApprovalRuleRequest {
-    const OPERATION: &'static Operation = &operations::GET_APPROVAL_RULE;
-    type Reply = pb::ApprovalRule;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let reading = api.reading(call, self.read.as_ref()).await?;
         let categories = Vec::from_iter(read_rule(&*reading.handle.view)?);
@@ -58,12 +35,8 @@ impl Operate for pb::GetApprovalRuleRequest {
 }
 
 impl Operate for pb::PutApprovalRuleRequest {
-    const OPERATION: &'static Operation = &operations::PUT_APPROVAL_RULE;
-    type Reply = pb::ApprovalRule;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let here = api.here(call).await?;
-        require_level(&here, APPROVAL_LEVEL)?;
         let value = |text: &String| known("categories", lists::CATEGORY, text, &here.rules).map(str::to_owned);
         let categories = self.categories.iter().map(value).collect::<ApiResult<BTreeSet<_>>>()?;
         let command = Command::PutApprovalRule { categories: categories.clone() };

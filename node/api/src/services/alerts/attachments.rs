@@ -11,19 +11,20 @@ use alert_core::{
     state::{command::Command, read_attachment, read_attachment_chunk},
 };
 use futures::{StreamExt, stream};
-use tonic::{Request, Response, Status, Streaming};
+use tonic::{Request, Response, Status};
 
 use crate::{
     admission::Class,
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
+        api::Api,
+        call::Call,
         read::Reading,
         redact::{Seen, parse_id},
         stream::{AnswerStream, StreamCall, over},
-        unary::{Api, Change, Operate},
+        unary::{Change, Operate},
         worker::Gone,
     },
-    request::{call::Call, operations, operations::Operation},
     services::Reply,
 };
 
@@ -60,11 +61,11 @@ fn content_hash(field: &str, text: &str) -> ApiResult<ContentHash> {
 impl Api {
     /// Takes an upload piece by piece: each full chunk goes through the log before the next is read, the last one only
     /// when the whole has the hash that was promised.
-    pub(super) async fn put_attachment_stream(
+    pub(crate) async fn put_attachment_stream(
         &self,
-        request: Request<Streaming<pb::PutAttachmentRequest>>,
+        request: Request<AnswerStream<pb::PutAttachmentRequest>>,
     ) -> Reply<pb::PutAttachmentResponse> {
-        let (stream, first, messages) = self.enter_streams(&operations::PUT_ATTACHMENT, request).await?;
+        let (stream, first, messages) = self.enter_streams(request).await?;
         let upload = match Upload::of(&first) {
             Ok(upload) => upload,
             Err(error) => return Err(self.refuse(&stream.call, error).await.into()),
@@ -116,9 +117,6 @@ impl Api {
 
 /// One chunk, on the leader; the last one completes the attachment and is answered.
 impl Operate for pb::PutAttachmentRequest {
-    const OPERATION: &'static Operation = &operations::PUT_ATTACHMENT;
-    type Reply = pb::PutAttachmentResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let Upload { id, hash, size_bytes } = Upload::of(self)?;
         if !self.offset.is_multiple_of(ATTACHMENT_CHUNK_BYTES as u64) || self.offset >= size_bytes {
@@ -155,11 +153,11 @@ struct Fetch {
 
 impl Api {
     /// Gives out one attachment in chunks. The audit record is durable before the first of them.
-    pub(super) async fn get_attachment_stream(
+    pub(crate) async fn get_attachment_stream(
         &self,
         request: Request<pb::GetAttachmentRequest>,
     ) -> Reply<AnswerStream<pb::GetAttachmentResponse>> {
-        let (stream, request) = self.enter_stream(&operations::GET_ATTACHMENT, request).await?;
+        let (stream, request) = self.enter_stream(request).await?;
         let (head, opened) = self.step(&stream.call, self.open_attachment(&stream.call, &request)).await?;
         let Opened { id, hash, size_bytes } = opened;
         let (chunks, hasher) = (chunks(size_bytes), blake3::Hasher::new());

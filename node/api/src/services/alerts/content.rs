@@ -19,12 +19,13 @@ use super::origins::respell;
 use crate::{
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
+        api::Api,
+        call::Call,
         read::Reading,
         redact::parse_id,
-        unary::{Api, Operate},
+        unary::Operate,
         write::{Judge, Judged},
     },
-    request::{call::Call, operations, operations::Operation},
 };
 
 /// A larger record is not prepared, so that a command never outgrows a log entry for that.
@@ -136,7 +137,7 @@ impl Api {
             Err(faults) => return Ok(Err(faults)),
         };
         let content = alert.encode_to_vec();
-        let has_room = content.len() <= PREPARED_RECORD_BYTES_MAX && self.store().has_groups();
+        let has_room = content.len() <= PREPARED_RECORD_BYTES_MAX;
         let shortcut = || Shortcut::of(&*here.handle.view, &alert, (&here.rules, here.normaliser), is_import);
         Ok(Ok(Prepared { content, warnings, shortcut: has_room.then(shortcut).transpose()?.flatten() }))
     }
@@ -156,9 +157,6 @@ impl Api {
 }
 
 impl Operate for pb::ValidateRequest {
-    const OPERATION: &'static Operation = &operations::VALIDATE;
-    type Reply = pb::ValidateResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let alert = required(&self.alert)?;
         let reading = api.reading(call, self.read.as_ref()).await?;
@@ -181,9 +179,6 @@ impl Judge for pb::CreateRequest {
 }
 
 impl Operate for pb::CreateRequest {
-    const OPERATION: &'static Operation = &operations::CREATE;
-    type Reply = pb::WriteResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let alert = required(&self.alert)?;
         if !alert.id.is_empty() {
@@ -242,9 +237,6 @@ impl Judge for pb::UpdateRequest {
 }
 
 impl Operate for pb::UpdateRequest {
-    const OPERATION: &'static Operation = &operations::UPDATE;
-    type Reply = pb::WriteResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         check_update(&self.alert, self.expected_version)?;
         api.change_and_warn(call, |here| self.judge(api, here)).await

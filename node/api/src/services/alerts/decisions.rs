@@ -2,39 +2,28 @@
 
 use alert_core::{
     alert::{AlertId, Sight, time::from_ms},
-    pb::{self, decision_service_server::DecisionService},
-    state::{OWNERS_RECORD_LEVEL, exchange::ExchangeCommand, scan_reviews},
+    pb,
+    state::{exchange::ExchangeCommand, scan_reviews},
 };
 
-use super::{Page, Room, service};
+use super::{Page, Room};
 use crate::{
     admission::Class,
     errors::ApiResult,
     pipeline::{
+        api::Api,
+        call::Call,
         read::Reading,
         redact::{given_record, parse_id, size},
-        unary::{Api, Operate},
+        unary::Operate,
         worker::Gone,
     },
-    request::{call::Call, operations, operations::Operation},
-    services::exchange::require_level,
 };
 
-service! {
-    DecisionService {
-        list_reviews(ListDecisionReviewsRequest) -> DecisionReviews;
-        close_review(CloseDecisionReviewRequest) -> WriteResponse;
-    }
-}
-
 impl Operate for pb::ListDecisionReviewsRequest {
-    const OPERATION: &'static Operation = &operations::LIST_DECISION_REVIEWS;
-    type Reply = pb::DecisionReviews;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let page = Page::open(api, call, self.page_size, &self.page_token, &[])?;
         let reading = api.reading(call, self.read.as_ref()).await?;
-        require_level(&reading, OWNERS_RECORD_LEVEL)?;
         let (finder, after, limit) = (api.clone(), page.after.as_deref().and_then(AlertId::from_slice), page.size);
         let work = move |state: &Reading, gone: &Gone| {
             let (mut reviews, mut disclosed, mut room, mut last) =
@@ -69,15 +58,8 @@ impl Operate for pb::ListDecisionReviewsRequest {
 }
 
 impl Operate for pb::CloseDecisionReviewRequest {
-    const OPERATION: &'static Operation = &operations::CLOSE_DECISION_REVIEW;
-    type Reply = pb::WriteResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let (id, expected_version) = (parse_id("alert_id", &self.alert_id)?, self.expected_version);
-        api.change(call, |here| {
-            require_level(here, OWNERS_RECORD_LEVEL)?;
-            Ok((ExchangeCommand::CloseReview { id, expected_version }.into(), Vec::new()))
-        })
-        .await
+        api.change(call, |_| Ok((ExchangeCommand::CloseReview { id, expected_version }.into(), Vec::new()))).await
     }
 }

@@ -20,18 +20,16 @@ use crate::{
     admission::Class,
     errors::ApiResult,
     pipeline::{
+        api::Api,
+        call::Call,
         read::Reading,
         redact::{Seen, given_record, size, time_ms},
-        unary::{Api, Operate},
+        unary::Operate,
         worker::Gone,
     },
-    request::{call::Call, operations, operations::Operation},
 };
 
 impl Operate for pb::DueForReviewRequest {
-    const OPERATION: &'static Operation = &operations::DUE_FOR_REVIEW;
-    type Reply = pb::ListResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let before_ms = time_ms("before", &self.before)?;
         let question = self.before.as_ref().map(Message::encode_to_vec).unwrap_or_default();

@@ -14,17 +14,17 @@ use crate::{
     admission::Class,
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
+        api::Api,
+        call::Call,
         extent::Interest,
         read::Reading,
         stream::{AnswerStream, StreamCall, over},
-        unary::Api,
     },
-    request::{call::Call, operations},
+    request::tokens::TokenKind,
     services::{
         Reply,
         feed::{Scope, feed_cursor},
     },
-    tokens::TokenKind,
 };
 
 /// Where an export is.
@@ -55,11 +55,11 @@ impl Api {
         self.sealer().seal(TokenKind::Export, &self.store().cluster(), Position { start: None, after: None })
     }
 
-    pub(super) async fn export_stream(
+    pub(crate) async fn export_stream(
         &self,
         request: Request<pb::ExportRequest>,
     ) -> Reply<AnswerStream<pb::ExportResponse>> {
-        let (stream, request) = self.enter_stream(&operations::EXPORT, request).await?;
+        let (stream, request) = self.enter_stream(request).await?;
         let begin = || -> ApiResult<(Filter, Position)> {
             let filter = Filter::new(request.filter.as_ref())?;
             stream.call.asks_for(Interest::of_filter(request.filter.as_ref()));
@@ -123,7 +123,7 @@ impl Exporting {
         let reading = self.read(call, position).await?;
         let (reading, found) =
             self.api.scan(call, Class::Feed, reading, &self.filter, position.after, EXPORT_RECORDS_PER_MESSAGE).await?;
-        let scope = Scope::of(&reading, self.request.filter.as_ref())?;
+        let scope = Scope::of(&reading, self.request.filter.as_ref());
         let start = position.start.unwrap_or((reading.handle.meta.revision, scope));
         if !start.1.fits(&reading, self.request.filter.as_ref()) {
             // What was given so far would not fit what is to come.

@@ -13,9 +13,9 @@ use prost::Message;
 use crate::{
     errors::{ApiError, ApiResult},
     pipeline::{
+        api::Api,
         read::Reading,
         redact::{known_party, time_ms, unknown_code},
-        unary::Api,
     },
 };
 

@@ -5,20 +5,18 @@ use alert_core::pb;
 use crate::{
     admission::Class,
     errors::{ApiError, ApiResult},
-    live::RemoteId,
     pipeline::{
+        api::Api,
+        call::Call,
         read::Reading,
         redact::{Seen, given_link, given_record, parse_id, short_text},
-        unary::{Api, Operate},
+        unary::Operate,
         worker::Gone,
     },
-    request::{call::Call, operations, operations::Operation},
+    services::live::RemoteId,
 };
 
 impl Operate for pb::GetRequest {
-    const OPERATION: &'static Operation = &operations::GET;
-    type Reply = pb::GetResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         if let Some(alert) = RemoteId::of_call(call, &self.alert_id).filter(|_| self.reference.is_none()) {
             return Box::pin(api.get_remote(call, alert, self.read.as_ref())).await;

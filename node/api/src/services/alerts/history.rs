@@ -16,18 +16,16 @@ use crate::{
     admission::Class,
     errors::ApiResult,
     pipeline::{
+        api::Api,
+        call::Call,
         read::Reading,
         redact::{Seen, given_record, parse_id, size},
-        unary::{Api, Operate},
+        unary::Operate,
         worker::Gone,
     },
-    request::{call::Call, operations, operations::Operation},
 };
 
 impl Operate for pb::HistoryRequest {
-    const OPERATION: &'static Operation = &operations::HISTORY;
-    type Reply = pb::HistoryResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let id = parse_id("alert_id", &self.alert_id)?;
         let page = Page::open(api, call, self.page_size, &self.page_token, id.as_bytes())?;

@@ -18,18 +18,19 @@ use alert_runtime::{
 };
 use futures::{FutureExt, StreamExt, TryStreamExt, future::ready, stream};
 use prost::Message;
-use tonic::{Request, Response, Streaming};
+use tonic::{Request, Response};
 
 use super::{prepare, warnings_of};
 use crate::{
     errors::{ApiError, ApiResult, ErrorCode, fault},
     pipeline::{
+        api::Api,
+        call::Call,
         read::Reading,
         stream::{AnswerStream, over},
-        unary::{Api, Change, Operate},
+        unary::{Change, Operate},
         write::{Judge, Judged, changed},
     },
-    request::{call::Call, operations, operations::Operation},
     services::Reply,
 };
 
@@ -38,11 +39,11 @@ const GROUP_BYTES_MAX: usize = alert_core::limits::ENTRY_BYTES_MAX / 2;
 
 impl Api {
     /// Works on several messages at once; a slow store holds the stream back.
-    pub(super) async fn import_stream(
+    pub(crate) async fn import_stream(
         &self,
-        request: Request<Streaming<pb::ImportRequest>>,
+        request: Request<AnswerStream<pb::ImportRequest>>,
     ) -> Reply<AnswerStream<pb::ImportResponse>> {
-        let (call, _, messages) = self.enter_streams(&operations::IMPORT, request).await?;
+        let (call, _, messages) = self.enter_streams(request).await?;
         let call = std::sync::Arc::new(call);
         let api = self.clone();
         let answers = messages
@@ -66,9 +67,6 @@ impl Api {
 
 /// One message of the stream, on the leader.
 impl Operate for pb::ImportRequest {
-    const OPERATION: &'static Operation = &operations::IMPORT;
-    type Reply = pb::ImportResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         if self.lines.len() > IMPORT_LINES_PER_MESSAGE_MAX {
             let message = format!("a message may hold at most {IMPORT_LINES_PER_MESSAGE_MAX} lines");
@@ -223,9 +221,6 @@ impl Api {
         rules_revision: u64,
         lines: &[Checked],
     ) -> ApiResult<Vec<Option<Answer>>> {
-        if !self.store().has_groups() {
-            return Ok(vec![None; lines.len()]);
-        }
         let (mut answers, mut rest) = (Vec::with_capacity(lines.len()), lines);
         while !rest.is_empty() {
             let mut bytes = 0;

@@ -10,21 +10,19 @@ use prost::Message;
 use crate::{
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
+        api::Api,
+        call::Call,
         read::Reading,
         redact::{free_text, known, parse_id, short_text, time_ms},
-        unary::{Api, Operate},
+        unary::Operate,
         write::Judged,
     },
-    request::{call::Call, operations, operations::Operation},
 };
 
 /// A change of one alert: the id is checked, the command is made, proposed and answered.
 macro_rules! life {
-    ($($request:ident = $operation:ident, |$this:ident, $call:ident, $id:ident| $command:expr;)*) => {
+    ($($request:ident = |$this:ident, $call:ident, $id:ident| $command:expr;)*) => {
         $(impl Operate for pb::$request {
-            const OPERATION: &'static Operation = &operations::$operation;
-            type Reply = pb::WriteResponse;
-
             async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
                 let ($this, $call) = (self, call);
                 let $id = parse_id("alert_id", &self.alert_id)?;
@@ -36,14 +34,14 @@ macro_rules! life {
 }
 
 life! {
-    SubmitRequest = SUBMIT, |this, call, id| review(call, id, this.expected_version, &this.note, false)?;
-    RejectRequest = REJECT, |this, call, id| Command::Reject {
+    SubmitRequest = |this, call, id| review(call, id, this.expected_version, &this.note, false)?;
+    RejectRequest = |this, call, id| Command::Reject {
         id,
         expected_version: this.expected_version,
         by: officer(call),
         note: free_text("note", &this.note)?,
     };
-    ExtendRequest = EXTEND, |this, call, id| Command::Extend {
+    ExtendRequest = |this, call, id| Command::Extend {
         id,
         expected_version: this.expected_version,
         until_ms: time_ms("until", &this.until)?,
@@ -53,13 +51,13 @@ life! {
         },
         assessment: assessment(this)?,
     };
-    LiftRestrictionRequest = LIFT_RESTRICTION, |this, call, id| Command::LiftRestriction {
+    LiftRestrictionRequest = |this, call, id| Command::LiftRestriction {
         id,
         expected_version: this.expected_version,
         number: this.restriction_number,
         by: officer(call),
     };
-    EraseRequest = ERASE, |this, call, id| Command::Erase {
+    EraseRequest = |this, call, id| Command::Erase {
         id,
         ground: ground(this)?,
         by: officer(call),
@@ -79,9 +77,6 @@ fn review(call: &Call, id: AlertId, expected_version: u64, note: &str, approves:
 }
 
 impl Operate for pb::ApproveRequest {
-    const OPERATION: &'static Operation = &operations::APPROVE;
-    type Reply = pb::WriteResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let command = review(call, parse_id("alert_id", &self.alert_id)?, self.expected_version, &self.note, true)?;
         api.change_and_warn(call, |_| Ok((command, Vec::new()))).await
@@ -89,9 +84,6 @@ impl Operate for pb::ApproveRequest {
 }
 
 impl Operate for pb::WithdrawConsentRequest {
-    const OPERATION: &'static Operation = &operations::WITHDRAW_CONSENT;
-    type Reply = pb::WriteResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let id = parse_id("alert_id", &self.alert_id)?;
         let (expected_version, victim_index) = (self.expected_version, self.victim_index);
@@ -105,9 +97,6 @@ impl Operate for pb::WithdrawConsentRequest {
 }
 
 impl Operate for pb::CancelRequest {
-    const OPERATION: &'static Operation = &operations::CANCEL;
-    type Reply = pb::WriteResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         api.change_and_warn(call, |here| cancellation(self, here, officer(call))).await
     }
@@ -124,9 +113,6 @@ pub(crate) fn cancellation(request: &pb::CancelRequest, here: &Reading, by: Stri
 }
 
 impl Operate for pb::TransferOwnerRequest {
-    const OPERATION: &'static Operation = &operations::TRANSFER_OWNER;
-    type Reply = pb::WriteResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let id = parse_id("alert_id", &self.alert_id)?;
         let owner = self.new_owner.as_ref().ok_or_else(|| {

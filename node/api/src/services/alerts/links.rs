@@ -11,17 +11,15 @@ use super::life::officer;
 use crate::{
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
+        api::Api,
+        call::Call,
         redact::{given_link, parse_id},
-        unary::{Api, Operate},
+        unary::Operate,
         write::changed,
     },
-    request::{call::Call, operations, operations::Operation},
 };
 
 impl Operate for pb::LinkRequest {
-    const OPERATION: &'static Operation = &operations::LINK;
-    type Reply = pb::LinkResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let a = parse_id("alert_a", &self.alert_a)?;
         let link = pb::Link {
@@ -50,9 +48,6 @@ impl Operate for pb::LinkRequest {
 }
 
 impl Operate for pb::UnlinkRequest {
-    const OPERATION: &'static Operation = &operations::UNLINK;
-    type Reply = pb::WriteResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let id = parse_id("link_id", &self.link_id)?;
         api.change(call, |_| Ok((Command::Unlink { id }, Vec::new()))).await

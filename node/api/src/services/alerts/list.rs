@@ -12,13 +12,14 @@ use crate::{
     admission::Class,
     errors::ApiResult,
     pipeline::{
+        api::Api,
+        call::Call,
         extent::Interest,
         read::Reading,
         redact::{Seen, given_record, size},
-        unary::{Api, Operate},
+        unary::Operate,
         worker::Gone,
     },
-    request::{call::Call, operations, operations::Operation},
 };
 
 /// What a scan found.
@@ -75,9 +76,6 @@ impl Api {
 }
 
 impl Operate for pb::ListRequest {
-    const OPERATION: &'static Operation = &operations::LIST;
-    type Reply = pb::ListResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let filter = Filter::new(self.filter.as_ref())?;
         call.asks_for(Interest::of_filter(self.filter.as_ref()));

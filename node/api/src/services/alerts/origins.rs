@@ -11,9 +11,9 @@ use alert_core::{
 use crate::{
     errors::{ApiError, ApiResult},
     pipeline::{
+        api::Api,
         read::Reading,
         redact::{Seen, known_party},
-        unary::Api,
     },
 };
 

@@ -9,9 +9,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     errors::{ApiError, ApiResult, ErrorCode},
-    pipeline::{unary::Api, worker::Gone},
-    request::call::Call,
-    tokens::TokenKind,
+    pipeline::{api::Api, call::Call, worker::Gone},
+    request::tokens::TokenKind,
 };
 
 #[derive(Serialize, Deserialize)]

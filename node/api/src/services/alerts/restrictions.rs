@@ -6,43 +6,34 @@ use alert_core::{
         fault::{ALSO_RESTRICTED, STILL_SHOWN, warning},
         validate::validate_restriction,
     },
-    pb::{self, restriction_service_server::RestrictionService},
+    pb,
     state::{
-        REGISTER_LEVEL, RESTRICTIONS_LEVEL,
+        REGISTER_LEVEL,
         command::Command,
-        is_registering_restrictions,
-        register::{self, Reached, scan_restricted, stored_in_reach},
+        is_registering_restrictions, register,
+        register::{Reached, scan_restricted, stored_in_reach},
     },
 };
 use prost::Message;
 use tonic::Code;
 
-use super::{Page, Room, officer, service};
+use super::{Page, Room, officer};
 use crate::{
     admission::Class,
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
+        api::Api,
+        call::Call,
         read::Reading,
         redact::{given, parse_id, told_of},
-        unary::{Api, Operate},
+        unary::Operate,
         worker::Gone,
     },
-    request::{call::Call, operations, operations::Operation},
-    services::exchange::require_level,
 };
 
 const IDS_SHOWN_MAX: usize = 10;
 
-service! {
-    RestrictionService {
-        list(ListRestrictionsRequest) -> RestrictedAlerts;
-    }
-}
-
 impl Operate for pb::RestrictRequest {
-    const OPERATION: &'static Operation = &operations::RESTRICT;
-    type Reply = pb::WriteResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let id = parse_id("alert_id", &self.alert_id)?;
         let mut restriction = self.restriction.clone().ok_or_else(|| {
@@ -64,7 +55,7 @@ impl Operate for pb::RestrictRequest {
         let (reading, reached) = api.work_on(call, Class::Search, here, work).await?;
         let judge = |here: &Reading| {
             if restriction.whole_person() {
-                require_level(here, REGISTER_LEVEL)?;
+                here.require_level(REGISTER_LEVEL)?;
             }
             let restriction = here.canonical(&restriction);
             let faults = validate_restriction(&restriction, &here.rules, here.now_ms);
@@ -109,13 +100,9 @@ impl Api {
 }
 
 impl Operate for pb::ListRestrictionsRequest {
-    const OPERATION: &'static Operation = &operations::LIST_RESTRICTIONS;
-    type Reply = pb::RestrictedAlerts;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let page = Page::open(api, call, self.page_size, &self.page_token, &[])?;
         let reading = api.reading(call, self.read.as_ref()).await?;
-        require_level(&reading, RESTRICTIONS_LEVEL)?;
         if is_registering_restrictions(&*reading.handle.view)? {
             let message = "the upgrade to feature version 5 is still registering earlier restrictions; try again later";
             return Err(ApiError::new(ErrorCode::Unimplemented, message));

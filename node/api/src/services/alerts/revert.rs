@@ -5,43 +5,34 @@ use alert_core::{
         AlertId, Sight,
         fault::{NOT_RESTORED, warning},
     },
-    pb::{self, revert_service_server::RevertService},
+    pb,
     state::{
-        REVERT_LEVEL,
         command::Command,
         register,
         runs::{read_lacking_parts, version_before},
     },
 };
 
-use super::{content::refuse, prepare, service};
+use super::{content::refuse, prepare};
 use crate::{
     admission::Class,
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
+        api::Api,
+        call::Call,
         read::Reading,
         redact::{given, parse_id},
-        unary::{Api, Operate},
+        unary::Operate,
         worker::Gone,
         write::{Judge, Judged},
     },
-    request::{call::Call, operations, operations::Operation},
-    services::{changes::own_run, exchange::require_level},
+    services::changes::own_run,
 };
 
 const IDS_MAX: usize = 100;
 
-service! {
-    RevertService {
-        revert(RevertRequest) -> WriteResponse;
-        before_run(BeforeRunRequest) -> AlertsBeforeRun;
-        hits_of_undo(HitsOfUndoRequest) -> AlertsWithHits;
-    }
-}
-
 impl Judge for pb::RevertRequest {
     fn judge(&self, api: &Api, here: &Reading) -> Judged {
-        require_level(here, REVERT_LEVEL)?;
         let id = parse_id("alert_id", &self.alert_id)?;
         let current = api.find_or_refuse(here, id)?;
         if current.sight != Sight::Owner {
@@ -66,9 +57,6 @@ impl Judge for pb::RevertRequest {
 }
 
 impl Operate for pb::RevertRequest {
-    const OPERATION: &'static Operation = &operations::REVERT;
-    type Reply = pb::WriteResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let id = parse_id("alert_id", &self.alert_id)?;
         if self.expected_version == 0 {
@@ -82,9 +70,6 @@ impl Operate for pb::RevertRequest {
 }
 
 impl Operate for pb::BeforeRunRequest {
-    const OPERATION: &'static Operation = &operations::BEFORE_RUN;
-    type Reply = pb::AlertsBeforeRun;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         if self.alert_ids.len() > IDS_MAX {
             return Err(ApiError::field("alert_ids", "TOO_MANY", format!("at most {IDS_MAX} ids are allowed")));

@@ -8,8 +8,7 @@ use alert_core::{
 
 use crate::{
     errors::ApiResult,
-    pipeline::{read::Reading, unary::Api, write::Judged},
-    request::call::Call,
+    pipeline::{api::Api, call::Call, read::Reading, write::Judged},
 };
 
 /// `view` is the state after the write, or after its preview.

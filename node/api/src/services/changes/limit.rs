@@ -3,7 +3,6 @@
 use alert_core::{
     pb,
     state::{
-        RUNS_LEVEL,
         command::{Command, Done},
         runs::read_change_limit,
     },
@@ -12,13 +11,7 @@ use alert_runtime::seam::Lane;
 
 use crate::{
     errors::{ApiError, ApiResult, ErrorCode},
-    pipeline::{
-        read::Reading,
-        unary::{Api, Operate},
-        write::Judged,
-    },
-    request::{call::Call, operations, operations::Operation},
-    services::exchange::require_level,
+    pipeline::{api::Api, call::Call, read::Reading, unary::Operate, write::Judged},
 };
 
 impl Api {
@@ -47,9 +40,6 @@ impl Api {
 }
 
 impl Operate for pb::GetChangeLimitRequest {
-    const OPERATION: &'static Operation = &operations::GET_CHANGE_LIMIT;
-    type Reply = pb::ChangeLimit;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let reading = api.reading(call, self.read.as_ref()).await?;
         let alerts = read_change_limit(&*reading.handle.view)?;
@@ -58,12 +48,8 @@ impl Operate for pb::GetChangeLimitRequest {
 }
 
 impl Operate for pb::PutChangeLimitRequest {
-    const OPERATION: &'static Operation = &operations::PUT_CHANGE_LIMIT;
-    type Reply = pb::ChangeLimit;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let (here, alerts) = (api.here(call).await?, self.alerts);
-        require_level(&here, RUNS_LEVEL)?;
         let done = api.propose(call, here.handle.meta.rules_revision, Command::PutChangeLimit { alerts }).await?;
         Ok(pb::ChangeLimit { answer: Some(api.written(call, &done).await?), alerts })
     }

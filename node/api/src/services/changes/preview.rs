@@ -12,14 +12,7 @@ use alert_runtime::limits::IMPORT_LINES_PER_MESSAGE_MAX;
 use crate::{
     admission::Class,
     errors::{ApiError, ApiResult},
-    pipeline::{
-        read::Reading,
-        redact::given,
-        unary::{Api, Operate},
-        worker::Gone,
-        write::Judge,
-    },
-    request::{call::Call, operations, operations::Operation},
+    pipeline::{api::Api, call::Call, read::Reading, redact::given, unary::Operate, worker::Gone, write::Judge},
     services::alerts::{cancellation, officer, outcome_of, warnings_of},
 };
 
@@ -69,9 +62,6 @@ pub(super) fn disclosures(preview: &Option<pb::Preview>) -> Vec<pb::AuditDisclos
 }
 
 impl Operate for pb::PreviewAlertsRequest {
-    const OPERATION: &'static Operation = &operations::PREVIEW_ALERTS;
-    type Reply = pb::AlertsPreview;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         if self.lines.len() + self.creations.len() + self.updates.len() + self.cancellations.len()
             > IMPORT_LINES_PER_MESSAGE_MAX
@@ -91,9 +81,6 @@ impl Operate for pb::PreviewAlertsRequest {
 }
 
 impl Operate for pb::PreviewPolicyRequest {
-    const OPERATION: &'static Operation = &operations::PREVIEW_POLICY;
-    type Reply = pb::PolicyPreview;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let (reading, worker) = (api.reading(call, self.read.as_ref()).await?, api.clone());
         let command = match &self.change {

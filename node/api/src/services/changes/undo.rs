@@ -4,7 +4,7 @@ use alert_core::{
     alert::{AlertId, time::from_ms},
     pb::{self, UndoStatus},
     state::{
-        Hits, Notified, RUNS_LEVEL, View,
+        Hits, Notified, View,
         command::{Answer, Command, Outcome, Rejection},
         read_label,
         runs::{Run, read_lacking_parts, scan_run, scan_runs},
@@ -18,17 +18,15 @@ use crate::{
     admission::Class,
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
+        api::Api,
+        call::Call,
         read::Reading,
         redact::{parse_id, told_of},
-        unary::{Api, Operate},
+        unary::Operate,
         worker::Gone,
         write::changed,
     },
-    request::{call::Call, operations, operations::Operation},
-    services::{
-        alerts::{Page, officer, warnings_of},
-        exchange::require_level,
-    },
+    services::alerts::{Page, officer, warnings_of},
 };
 
 /// The nodes idle between two pages.
@@ -40,14 +38,10 @@ fn before(page: &Page) -> u64 {
 }
 
 impl Operate for pb::ListRunsRequest {
-    const OPERATION: &'static Operation = &operations::LIST_RUNS;
-    type Reply = pb::Runs;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let page = Page::open(api, call, self.page_size, &self.page_token, &[])?;
         let only = (!self.run_id.is_empty()).then(|| parse_id("run_id", &self.run_id)).transpose()?;
         let (reading, before, size) = (api.reading(call, self.read.as_ref()).await?, before(&page), page.size);
-        require_level(&reading, RUNS_LEVEL)?;
         let work = move |state: &Reading, _: &Gone| {
             let (view, caller, mut runs, mut last) = (&*state.handle.view, state.viewer.caller(), Vec::new(), None);
             match only {
@@ -90,7 +84,6 @@ struct Alerts {
 
 impl Alerts {
     async fn read(api: &Api, call: &Call, reading: Reading, run_id: &str, token: &[u8]) -> ApiResult<(Reading, Self)> {
-        require_level(&reading, RUNS_LEVEL)?;
         let run = parse_id("run_id", run_id)?;
         let page = Page::open(api, call, 0, token, run.as_bytes())?;
         let before = before(&page);
@@ -149,9 +142,6 @@ fn outcome(view: &dyn View, id: AlertId, answer: Answer) -> ApiResult<pb::UndoOu
 }
 
 impl Operate for pb::UndoRequest {
-    const OPERATION: &'static Operation = &operations::UNDO;
-    type Reply = pb::UndoResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let (here, alerts) =
             Alerts::read(api, call, api.reading(call, None).await?, &self.run_id, &self.page_token).await?;
@@ -169,9 +159,6 @@ impl Operate for pb::UndoRequest {
 }
 
 impl Operate for pb::PreviewUndoRequest {
-    const OPERATION: &'static Operation = &operations::PREVIEW_UNDO;
-    type Reply = pb::UndoResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let (reading, worker) = (api.reading(call, self.read.as_ref()).await?, api.clone());
         let (reading, alerts) = Alerts::read(api, call, reading, &self.run_id, &self.page_token).await?;
@@ -185,9 +172,6 @@ impl Operate for pb::PreviewUndoRequest {
 }
 
 impl Operate for pb::HitsOfUndoRequest {
-    const OPERATION: &'static Operation = &operations::HITS_OF_UNDO;
-    type Reply = pb::AlertsWithHits;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let (reading, worker) = (api.reading(call, self.read.as_ref()).await?, api.clone());
         let (reading, alerts) = Alerts::read(api, call, reading, &self.run_id, &self.page_token).await?;

@@ -3,22 +3,22 @@
 use alert_core::{
     pb,
     state::{
-        EXCHANGE_LEVEL, View,
+        View,
         exchange::{ExchangeCommand, read_copies},
-        read_agreement, read_command_level,
+        read_agreement,
     },
 };
 use alert_runtime::backend::Level;
 use tonic::Status;
 
-use super::require_enabled;
 use crate::{
     errors::{ApiError, ApiResult},
     pipeline::{
+        api::Api,
+        call::Call,
         read::Reading,
-        unary::{Api, Operate, Origin},
+        unary::{Operate, Origin},
     },
-    request::{call::Call, operations, operations::Operation},
     services::agreements::{
         named_agreement,
         purge::{own_agreement, required_proof},
@@ -28,9 +28,6 @@ use crate::{
 const COPY_ID_BYTES_MAX: usize = 128;
 
 impl Operate for pb::RegisterCopyRequest {
-    const OPERATION: &'static Operation = &operations::REGISTER_COPY;
-    type Reply = pb::CopiesResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
         if self.copy_id.len() > COPY_ID_BYTES_MAX || !self.copy_id.bytes().all(is_plain) {
@@ -38,7 +35,6 @@ impl Operate for pb::RegisterCopyRequest {
             return Err(ApiError::field("copy_id", "BAD_FORMAT", message));
         }
         let reading = api.reading_at(call, Level::Linearizable).await?;
-        require_enabled(&reading)?;
         let (agreement, holder) = (own_agreement(&reading)?.id.clone(), call.caller().clone());
         let command = ExchangeCommand::RegisterCopy {
             agreement,
@@ -56,13 +52,9 @@ impl Operate for pb::RegisterCopyRequest {
 }
 
 impl Operate for pb::ConfirmCopyPurgeRequest {
-    const OPERATION: &'static Operation = &operations::CONFIRM_COPY_PURGE;
-    type Reply = pb::CopiesResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let proof = required_proof(self.proof.as_ref())?;
         let reading = api.reading_at(call, Level::Linearizable).await?;
-        require_enabled(&reading)?;
         let (agreement, holder, id) = if call.is_partner() {
             // A restore may have lost the registration, so an unknown id is no error. It proves nothing for other copies.
             let id = self.copy.chars().take(COPY_ID_BYTES_MAX + 1).collect();
@@ -82,9 +74,6 @@ impl Operate for pb::ConfirmCopyPurgeRequest {
 }
 
 impl Operate for pb::ListCopiesRequest {
-    const OPERATION: &'static Operation = &operations::LIST_COPIES;
-    type Reply = pb::CopiesResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let reading = api.reading(call, self.read.as_ref()).await?;
         let copies = list(&*reading.handle.view, &named_agreement(&reading, &self.agreement_id)?, &reading)?;
@@ -117,7 +106,6 @@ impl Api {
         let view = self.store().read(Level::Local, call.deadline).await?.view;
         let agreement = read_agreement(&*view, &call.context.message.agreement_id)?;
         let copies = agreement.map(|agreement| read_copies(&*view, &agreement)).transpose()?.unwrap_or_default();
-        Ok(read_command_level(&*view)? >= EXCHANGE_LEVEL
-            && !copies.iter().any(|copy| copy.id.is_empty() && copy.is_held_by(call.caller())))
+        Ok(!copies.iter().any(|copy| copy.id.is_empty() && copy.is_held_by(call.caller())))
     }
 }

@@ -16,19 +16,17 @@ use crate::{
     admission::Class,
     errors::{ApiError, ApiResult},
     pipeline::{
+        api::Api,
+        call::Call,
         read::Reading,
         redact::{given_link, parse_id},
-        unary::{Api, Operate},
+        unary::Operate,
         worker::Gone,
     },
-    request::{call::Call, operations, operations::Operation},
     services::alerts::Room,
 };
 
 impl Operate for pb::GetDigestRequest {
-    const OPERATION: &'static Operation = &operations::GET_DIGEST;
-    type Reply = pb::RangeDigest;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let after = (!self.after.is_empty()).then(|| parse_id("after", &self.after)).transpose()?;
         let (reading, finder, of_hits) = (api.reading(call, None).await?, api.clone(), self.of_hits);
@@ -89,9 +87,6 @@ impl Api {
 }
 
 impl Operate for pb::GetLinksRequest {
-    const OPERATION: &'static Operation = &operations::GET_LINKS;
-    type Reply = pb::AlertLinks;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         if self.alert_ids.len() > PAGE_RECORDS_MAX {
             return Err(ApiError::field(

@@ -10,20 +10,12 @@ use alert_core::{
 use crate::{
     admission::Class,
     errors::ApiResult,
-    pipeline::{
-        read::Reading,
-        unary::{Api, Operate},
-        worker::Gone,
-    },
-    request::{call::Call, operations, operations::Operation},
+    pipeline::{api::Api, call::Call, read::Reading, unary::Operate, worker::Gone},
+    request::tokens::TokenKind,
     services::alerts::Room,
-    tokens::TokenKind,
 };
 
 impl Operate for pb::ListErasuresRequest {
-    const OPERATION: &'static Operation = &operations::LIST_ERASURES;
-    type Reply = pb::ErasedAlerts;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let cluster = api.store().cluster();
         let after = api.sealer().open(TokenKind::Erasures, &cluster, &self.cursor).unwrap_or(0);

@@ -13,20 +13,18 @@ use crate::{
     admission::Class,
     errors::{ApiError, ApiResult},
     pipeline::{
+        api::Api,
+        call::Call,
         read::Reading,
         redact::{parse_id, time_ms},
-        unary::{Api, Operate},
+        unary::Operate,
         worker::Gone,
     },
-    request::{call::Call, operations, operations::Operation},
+    request::tokens::TokenKind,
     services::alerts::Room,
-    tokens::TokenKind,
 };
 
 impl Operate for pb::ListHitChangesRequest {
-    const OPERATION: &'static Operation = &operations::LIST_HIT_CHANGES;
-    type Reply = pb::HitChanges;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let cluster = api.store().cluster();
         let after: Option<u64> = api.sealer().open(TokenKind::HitChanges, &cluster, &self.cursor).ok();
@@ -66,9 +64,6 @@ impl Api {
 }
 
 impl Operate for pb::ListRecentHitsRequest {
-    const OPERATION: &'static Operation = &operations::LIST_RECENT_HITS;
-    type Reply = pb::ListHitsResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         // Ids sort by time.
         let after = time_ms("from", &self.from)?.map(|from_ms| AlertId::from_time_and_random(from_ms, [0; 10]));
@@ -79,9 +74,6 @@ impl Operate for pb::ListRecentHitsRequest {
 }
 
 impl Operate for pb::GetHitDeliveriesRequest {
-    const OPERATION: &'static Operation = &operations::GET_HIT_DELIVERIES;
-    type Reply = pb::HitDeliveries;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         if self.hit_ids.len() > PAGE_RECORDS_MAX {
             return Err(ApiError::field("hit_ids", "TOO_MANY", format!("at most {PAGE_RECORDS_MAX} ids are allowed")));

@@ -7,21 +7,18 @@ use alert_core::{
 };
 use prost::Message;
 
-use super::{is_enabled, require_enabled};
 use crate::{
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
+        api::Api,
+        call::Call,
         read::Reading,
-        unary::{Api, Operate},
+        unary::Operate,
         write::{Judge, Judged},
     },
-    request::{call::Call, operations, operations::Operation},
 };
 
 impl Operate for pb::GetExchangeRequest {
-    const OPERATION: &'static Operation = &operations::GET_EXCHANGE;
-    type Reply = pb::ExchangeResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let reading = api.reading(call, self.read.as_ref()).await?;
         response(&reading, api.disclose(call, &reading, Vec::new()).await?)
@@ -32,7 +29,6 @@ impl Judge for pb::PutExchangeRulesRequest {
     fn judge(&self, _: &Api, here: &Reading) -> Judged {
         let rules =
             self.rules.as_ref().ok_or_else(|| ApiError::field("rules", "REQUIRED", "the rules are required"))?;
-        require_enabled(here)?;
         match validate_exchange_rules(rules, &here.rules) {
             faults if faults.is_empty() => {
                 Ok((ExchangeCommand::PutRules { rules: rules.encode_to_vec() }.into(), faults))
@@ -43,9 +39,6 @@ impl Judge for pb::PutExchangeRulesRequest {
 }
 
 impl Operate for pb::PutExchangeRulesRequest {
-    const OPERATION: &'static Operation = &operations::PUT_EXCHANGE_RULES;
-    type Reply = pb::ExchangeResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let here = api.here(call).await?;
         let judged = self.judge(api, &here);
@@ -77,5 +70,5 @@ fn response(reading: &Reading, answer: pb::AnswerContext) -> ApiResult<pb::Excha
         });
     }
     let (home, rules) = (Some(pb::Party::new(rules.home())), Some(rules.exchange().clone()));
-    Ok(pb::ExchangeResponse { answer: Some(answer), home, rules, followed, is_enabled: is_enabled(reading)? })
+    Ok(pb::ExchangeResponse { answer: Some(answer), home, rules, followed, is_enabled: true })
 }

@@ -4,19 +4,11 @@ use alert_core::{alert::Partition, pb};
 
 use crate::{
     errors::{ApiError, ApiResult},
-    pipeline::{
-        extent::Interest,
-        redact::parse_id,
-        unary::{Api, Operate},
-    },
-    request::{call::Call, operations, operations::Operation},
+    pipeline::{api::Api, call::Call, extent::Interest, redact::parse_id, unary::Operate},
     services::search::{LocalResult, check_size},
 };
 
 impl Operate for pb::ScopedSearchRequest {
-    const OPERATION: &'static Operation = &operations::SCOPED_SEARCH;
-    type Reply = pb::ScopedSearchResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let (Some(search), Some(scope)) = (&self.search, &self.scope) else {
             return Err(ApiError::field("scope", "REQUIRED", "the search and the scope are required"));

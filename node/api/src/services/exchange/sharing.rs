@@ -5,9 +5,8 @@ use std::collections::BTreeSet;
 use alert_core::{
     alert::{Agreement, AlertId, Caller, Partition, Role, Sight, StoredAlert},
     limits::PAGE_RECORDS_MAX,
-    pb::{self, sharing_service_server::SharingService},
+    pb,
     state::{
-        OWNERS_RECORD_LEVEL,
         exchange::{ExchangeCommand, may_hold_copy, read_comparison, read_copies, read_reported_comparisons},
         family::Family,
         read_agreements,
@@ -16,26 +15,19 @@ use alert_core::{
 use alert_runtime::{backend::Level, limits::ANSWER_BYTES_MAX};
 use prost::Message;
 
-use super::{require_level, service};
 use crate::{
     admission::Class,
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
+        api::Api,
+        call::Call,
         read::Reading,
         redact::{parse_id, short_text, time_ms},
-        unary::{Api, Operate},
+        unary::Operate,
         worker::Gone,
     },
-    request::{call::Call, operations, operations::Operation},
     services::agreements::purge::own_agreement,
 };
-
-service! {
-    SharingService {
-        list_recipients(ListRecipientsRequest) -> Recipients;
-        list_comparisons(ListComparisonsRequest) -> Comparisons;
-    }
-}
 
 fn running_agreements(reading: &Reading) -> ApiResult<impl Iterator<Item = pb::Agreement>> {
     Ok(read_agreements(&*reading.handle.view)?.into_iter().filter(|it| it.state() != pb::AgreementState::Ended))
@@ -62,9 +54,6 @@ fn holder_name(caller: &Caller) -> String {
 }
 
 impl Operate for pb::ListRecipientsRequest {
-    const OPERATION: &'static Operation = &operations::LIST_RECIPIENTS;
-    type Reply = pb::Recipients;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let id = parse_id("alert_id", &self.alert_id)?;
         let (reading, finder) = (api.reading(call, self.read.as_ref()).await?, api.clone());
@@ -75,12 +64,8 @@ impl Operate for pb::ListRecipientsRequest {
 }
 
 impl Operate for pb::ListComparisonsRequest {
-    const OPERATION: &'static Operation = &operations::LIST_COMPARISONS;
-    type Reply = pb::Comparisons;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let (reading, finder) = (api.reading(call, self.read.as_ref()).await?, api.clone());
-        require_level(&reading, OWNERS_RECORD_LEVEL)?;
         let work = move |state: &Reading, _: &Gone| finder.comparisons(state);
         let (reading, comparisons) = api.work_on(call, Class::Batch, reading, work).await?;
         Ok(pb::Comparisons { answer: Some(api.disclose(call, &reading, Vec::new()).await?), comparisons })
@@ -88,9 +73,6 @@ impl Operate for pb::ListComparisonsRequest {
 }
 
 impl Operate for pb::ReportComparisonRequest {
-    const OPERATION: &'static Operation = &operations::REPORT_COMPARISON;
-    type Reply = pb::ReportComparisonResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let mut report = self.comparison.clone().unwrap_or_default();
         if report.differences.len() > PAGE_RECORDS_MAX {
@@ -109,7 +91,6 @@ impl Operate for pb::ReportComparisonRequest {
             }
         }
         let (reading, caller) = (api.reading_at(call, Level::Linearizable).await?, call.caller());
-        require_level(&reading, OWNERS_RECORD_LEVEL)?;
         let (agreement_id, holder) = (own_agreement(&reading)?.id.clone(), holder_name(caller));
         let report = pb::Comparison { source: String::new(), agreement_id, holder, ..report }.encode_to_vec();
         let done = api

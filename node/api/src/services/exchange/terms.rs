@@ -2,33 +2,18 @@
 
 use alert_core::{
     alert::{Partition, validate::DESCRIPTIVE_LISTS},
-    pb::{self, follow_service_server::FollowService},
+    pb,
     state::exchange::may_hold_copy,
 };
 use alert_runtime::backend::Level;
 
-use super::{require_enabled, service};
 use crate::{
     errors::ApiResult,
-    pipeline::{
-        read::Reading,
-        unary::{Api, Operate},
-    },
-    request::{call::Call, operations, operations::Operation},
+    pipeline::{api::Api, call::Call, read::Reading, unary::Operate},
     services::agreements::purge::own_agreement,
 };
 
-service! {
-    FollowService {
-        get_terms(GetFollowTermsRequest) -> FollowTerms;
-        get_digest(GetDigestRequest) -> RangeDigest;
-        get_links(GetLinksRequest) -> AlertLinks;
-        report_comparison(ReportComparisonRequest) -> ReportComparisonResponse;
-    }
-}
-
 async fn terms(api: &Api, call: &Call, reading: &Reading) -> ApiResult<pb::Terms> {
-    require_enabled(reading)?;
     let (agreement, rules) = (own_agreement(reading)?, &reading.rules);
     let is_in_force = reading.viewer.agreement().is_some_and(|terms| terms.in_force(reading.now_ms));
     let categories = agreement.categories.iter().filter(|_| is_in_force).map(|code| code.value.clone());
@@ -42,18 +27,12 @@ async fn terms(api: &Api, call: &Call, reading: &Reading) -> ApiResult<pb::Terms
 }
 
 impl Operate for pb::GetTermsRequest {
-    const OPERATION: &'static Operation = &operations::GET_TERMS;
-    type Reply = pb::Terms;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         terms(api, call, &api.reading_at(call, Level::Linearizable).await?).await
     }
 }
 
 impl Operate for pb::GetFollowTermsRequest {
-    const OPERATION: &'static Operation = &operations::GET_FOLLOW_TERMS;
-    type Reply = pb::FollowTerms;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let reading = api.reading_at(call, Level::Linearizable).await?;
         let (terms, mut purposes, mut labels) = (terms(api, call, &reading).await?, Vec::new(), Vec::new());

@@ -6,9 +6,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     errors::ApiResult,
-    pipeline::{read::Reading, unary::Api},
-    services::exchange,
-    tokens::TokenKind,
+    pipeline::{api::Api, read::Reading},
+    request::tokens::TokenKind,
 };
 
 /// Who looks, at what: all that decides which alerts a copy holds, apart from the alerts themselves. When it changes, the
@@ -18,9 +17,8 @@ pub struct Scope([u8; 8]);
 
 impl Scope {
     /// Of whoever reads, asking with this filter.
-    pub fn of(reading: &Reading, filter: Option<&pb::AlertFilter>) -> ApiResult<Self> {
-        let has_purposes = exchange::is_enabled(reading)?;
-        Ok(Self::hash(reading, filter, reading.viewer.purpose().filter(|_| has_purposes)))
+    pub fn of(reading: &Reading, filter: Option<&pb::AlertFilter>) -> Self {
+        Self::hash(reading, filter, reading.viewer.purpose())
     }
 
     /// True if it is still the scope of the reader. One from before feature version 3 has no purpose.

@@ -25,9 +25,9 @@ use super::cursor::{Scope, feed_cursor};
 use crate::{
     errors::ApiResult,
     pipeline::{
+        api::Api,
         read::Reading,
         redact::{Seen, given_record, size},
-        unary::Api,
         worker::Gone,
     },
     services::alerts::Filter,

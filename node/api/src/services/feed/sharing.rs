@@ -19,18 +19,10 @@ use super::{
 use crate::{
     admission::Class,
     errors::{ApiError, ApiResult, ErrorCode, duration},
-    pipeline::{
-        read::Reading,
-        unary::{Api, Operate},
-        worker::Gone,
-    },
-    request::{call::Call, operations, operations::Operation},
+    pipeline::{api::Api, call::Call, read::Reading, unary::Operate, worker::Gone},
 };
 
 impl Operate for pb::AcknowledgeRequest {
-    const OPERATION: &'static Operation = &operations::ACKNOWLEDGE;
-    type Reply = pb::AcknowledgeResponse;
-
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let revision = open_cursor(api, &self.cursor)?.revision;
         // Under an agreement in force, as far as a quorum knows.

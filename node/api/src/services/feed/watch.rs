@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use alert_core::{alert::time::from_ms, mutants::Mutant, pb, pb::feed_service_server::FeedService};
+use alert_core::{alert::time::from_ms, mutants::Mutant, pb};
 use alert_proto::Gap;
 use alert_runtime::{
     backend::{Deadline, Level, Receipt},
@@ -19,22 +19,22 @@ use crate::{
     admission::Class,
     errors::{ApiError, ApiResult, ErrorCode},
     pipeline::{
+        api::Api,
+        call::Call,
         extent::Interest,
         read::Reading,
         stream::{AnswerStream, StreamCall, over},
-        unary::Api,
         worker::Gone,
     },
-    request::{call::Call, operations},
     services::{Reply, alerts::Filter},
 };
 
-#[tonic::async_trait]
-impl FeedService for Api {
-    type WatchStream = AnswerStream<pb::WatchResponse>;
-
-    async fn watch(&self, request: Request<pb::WatchRequest>) -> Reply<Self::WatchStream> {
-        let (stream, request) = self.enter_stream(&operations::WATCH, request).await?;
+impl Api {
+    pub(crate) async fn watch_stream(
+        &self,
+        request: Request<pb::WatchRequest>,
+    ) -> Reply<AnswerStream<pb::WatchResponse>> {
+        let (stream, request) = self.enter_stream(request).await?;
         let (filter, position) = self.step(&stream.call, self.begin_watch(&stream.call, &request)).await?;
         let gaps = Vec::from_iter(stream.call.gaps().into_iter().filter(|gap| gap.code != Gap::NO_QUORUM));
         let mut watching = Watching {
@@ -56,11 +56,7 @@ impl FeedService for Api {
             let answer = state.next().await?;
             Ok(answer.map(|answer| (answer, state)))
         });
-        Ok(Gap::respond(Box::pin(answers) as Self::WatchStream, &gaps))
-    }
-
-    async fn acknowledge(&self, request: Request<pb::AcknowledgeRequest>) -> Reply<pb::AcknowledgeResponse> {
-        self.unary(request).await
+        Ok(Gap::respond(Box::pin(answers) as AnswerStream<_>, &gaps))
     }
 }
 
@@ -77,10 +73,7 @@ impl Api {
             // From now on: after all that was acknowledged before the call.
             [] => {
                 let reading = self.reading_at(call, Level::Linearizable).await?;
-                Position {
-                    revision: reading.handle.meta.revision,
-                    scope: Scope::of(&reading, request.filter.as_ref())?,
-                }
+                Position { revision: reading.handle.meta.revision, scope: Scope::of(&reading, request.filter.as_ref()) }
             }
             cursor => {
                 let mut position = open_cursor(self, cursor)?;

@@ -34,7 +34,7 @@ pub async fn delivery(states: &States, hit: &pb::Hit) -> pb::HitDelivery {
 async fn a_hit_and_each_message_arrive_once_however_long_the_outage() {
     for (is_live, is_basic) in [(false, false), (true, false), (true, true)] {
         let mut states = States::new();
-        states.connect(if is_basic { Release::V2 } else { Release::Current });
+        states.connect(if is_basic { Release::Adapter } else { Release::Current });
         let id_there = states.create(1, |_| ());
         if is_live {
             states.ask_live()

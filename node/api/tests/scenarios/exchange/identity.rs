@@ -14,46 +14,41 @@ fn grant(states: &States, field: &str) {
 
 #[tokio::test(start_paused = true)]
 async fn granted_attachments_arrive_whenever_they_were_uploaded() {
-    for release in [Release::Current, Release::V3] {
-        let (states, content) = (States::new(), vec![7; ATTACHMENT_CHUNK_BYTES + 1]);
-        let hash = blake3::hash(&content);
-        states.connect(release);
-        grant(&states, "attachments.photo");
-        let [early, late, warrant] = [(1, "photo"), (2, "photo"), (3, "warrant")].map(|(number, kind)| {
-            let reference = pb::AttachmentReference {
-                content_hash: hash.to_string(),
-                kind: code("attachment-kind", kind),
-                media_type: "image/png".into(),
-                size_bytes: content.len() as u64,
-                ..Default::default()
-            };
-            states.create(number, |it| it.attachments = Some(pb::AttachmentSection { attachments: vec![reference] }))
-        });
-        let upload = |id: &str| {
-            let (id, hash) = (id.parse().unwrap(), *hash.as_bytes());
-            for (number, bytes) in (0..).zip(content.chunks(ATTACHMENT_CHUNK_BYTES)) {
-                states
-                    .nl
-                    .run(dutch(Role::Bureau), Command::PutAttachmentChunk { id, hash, number, bytes: bytes.into() });
-            }
-            states.nl.run(dutch(Role::Bureau), Command::SealAttachment { id, hash });
+    let (states, content) = (States::new(), vec![7; ATTACHMENT_CHUNK_BYTES + 1]);
+    let hash = blake3::hash(&content);
+    grant(&states, "attachments.photo");
+    let [early, late, warrant] = [(1, "photo"), (2, "photo"), (3, "warrant")].map(|(number, kind)| {
+        let reference = pb::AttachmentReference {
+            content_hash: hash.to_string(),
+            kind: code("attachment-kind", kind),
+            media_type: "image/png".into(),
+            size_bytes: content.len() as u64,
+            ..Default::default()
         };
-        let has_content = async |number| {
-            let found = states.search(number).await.1.remove(0);
-            found.has_photo
-                && read_attachment(&states.gb.store.view(), found.alert_id.parse().unwrap(), hash.as_bytes())
-                    .unwrap()
-                    .is_some()
-        };
-        [&early, &warrant].into_iter().for_each(|id| upload(id));
-        states.follow().await;
-        until("the first photo", async || has_content(1).await).await;
-        upload(&late);
-        until("the second photo", async || has_content(2).await).await;
-        [&early, &late].into_iter().for_each(|id| states.cancel(id));
-        until("their removal", async || states.gb.store.view().entries(Family::Attachments).count() == 0).await;
-        states.leader.abort();
-    }
+        states.create(number, |it| it.attachments = Some(pb::AttachmentSection { attachments: vec![reference] }))
+    });
+    let upload = |id: &str| {
+        let (id, hash) = (id.parse().unwrap(), *hash.as_bytes());
+        for (number, bytes) in (0..).zip(content.chunks(ATTACHMENT_CHUNK_BYTES)) {
+            states.nl.run(dutch(Role::Bureau), Command::PutAttachmentChunk { id, hash, number, bytes: bytes.into() });
+        }
+        states.nl.run(dutch(Role::Bureau), Command::SealAttachment { id, hash });
+    };
+    let has_content = async |number| {
+        let found = states.search(number).await.1.remove(0);
+        found.has_photo
+            && read_attachment(&states.gb.store.view(), found.alert_id.parse().unwrap(), hash.as_bytes())
+                .unwrap()
+                .is_some()
+    };
+    [&early, &warrant].into_iter().for_each(|id| upload(id));
+    states.follow().await;
+    until("the first photo", async || has_content(1).await).await;
+    upload(&late);
+    until("the second photo", async || has_content(2).await).await;
+    [&early, &late].into_iter().for_each(|id| states.cancel(id));
+    until("their removal", async || states.gb.store.view().entries(Family::Attachments).count() == 0).await;
+    states.leader.abort();
 }
 
 #[tokio::test(start_paused = true)]

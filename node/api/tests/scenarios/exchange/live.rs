@@ -61,7 +61,7 @@ async fn each_role_gets_the_same_answer_from_stored_and_remote_alerts() {
         states.follow().await;
         states.leader.abort();
         states.ask_live();
-        states.connect(if seed % 2 == 1 { Release::V2 } else { Release::Current });
+        states.connect(if seed % 2 == 1 { Release::Adapter } else { Release::Current });
         let by_name = |year, max_candidates| {
             let mut query = pb::Query::person("Orsolya Vantreeck");
             query.person.as_mut().unwrap().birth_date =
@@ -138,7 +138,7 @@ async fn batches_keep_to_the_partners_quota() {
     for (is_basic, per_second) in [(false, 2), (false, 50), (true, 10)] {
         let states = States::new();
         states.ask_live();
-        states.connect(if is_basic { Release::V2 } else { Release::Current });
+        states.connect(if is_basic { Release::Adapter } else { Release::Current });
         change_agreement(&states.nl, THEIRS, |it| it.quota = Some(pb::Quota { per_second, ..Default::default() }));
         let flight = || live_sources::batch(&states.gb, (0..60).filter_map(|it| by_passport(it).query).collect());
         let meanwhile = async {

@@ -20,22 +20,15 @@ use std::{
     time::Duration,
 };
 
-use alert_api::{
-    Peer, detail_of,
-    internal::{Operate, Origin, reply_of},
-};
+use alert_api::{PublicRequest, Served, detail_of};
 use alert_core::{
     alert::{Caller, Role},
-    pb::{
-        self, alert_service_server::AlertServiceServer, exchange_service_server::ExchangeServiceServer,
-        feed_service_server::FeedServiceServer, hit_service_server::HitServiceServer,
-        search_service_server::SearchServiceServer,
-    },
+    pb,
     state::{command::Command, read_agreement, read_rules},
 };
 use alert_proto::Findings;
 use alert_runtime::{
-    backend::{BoxFuture, Deadline, ForwardedCaller},
+    backend::BoxFuture,
     seam::{Io, SourceConnector, SourceTarget},
 };
 use futures::{StreamExt, stream};
@@ -69,15 +62,17 @@ fn codes(list: &str, values: &[&str]) -> Vec<pb::Code> {
 }
 
 /// One unary call, with a complete context unless it has one. An error is its code.
-pub(super) async fn call<M: Operate>(world: &World, caller: Caller, mut message: M) -> Result<M::Reply, String> {
+pub(super) async fn call<M: Served + PublicRequest>(
+    world: &World,
+    caller: Caller,
+    mut message: M,
+) -> Result<M::Response, String> {
     let request_id = Some(pb::RequestId { session: world.api.new_id().as_bytes().to_vec(), sequence: 1 });
     let context = message.take_context().or(context()).unwrap();
     message.set_context(pb::CallContext { request_id, ..context });
-    let peer = ForwardedCaller { caller, certificate_serial: String::new() };
-    let deadline = Deadline::now() + Duration::from_secs(10);
-    let origin = Origin::new(peer, deadline);
-    let result = world.api.unary_from(origin, Box::new(message)).await;
-    result.map(|reply| reply_of::<M>(reply.value)).map_err(|status: Status| detail_of(&status).unwrap().code)
+    let mut request = crate::calls::call(caller, message);
+    request.set_timeout(Duration::from_secs(10));
+    world.api.call(request).await.map(tonic::Response::into_inner).map_err(|status| detail_of(&status).unwrap().code)
 }
 
 pub(super) async fn until(what: &str, is_so: impl AsyncFn() -> bool) {
@@ -107,11 +102,11 @@ async fn change_rules(world: &World, change: impl FnOnce(&mut pb::ExchangeRules)
     call(world, policy, pb::PutExchangeRulesRequest { context: None, rules: Some(rules) }).await.map(drop)
 }
 
-/// Decides which services the Netherlands' node has: those of 0.2.0, of 0.3.0, or all.
+/// Decides which services the Netherlands' node has.
 #[derive(Clone, Copy, PartialEq)]
 enum Release {
-    V2,
-    V3,
+    /// It lacks the services of the exchange, like an adapter.
+    Adapter,
     Current,
 }
 
@@ -125,24 +120,25 @@ struct Line {
 impl SourceConnector for Line {
     fn connect(&self, _: SourceTarget) -> BoxFuture<'static, io::Result<Box<dyn Io>>> {
         let us = Caller { country: "GB".into(), ..caller(Role::Partner, "police") };
-        let (mut is_up, api) = (self.is_up.clone(), &self.to.api);
+        let mut is_up = self.is_up.clone();
         let mut far = if self.release != Release::Current {
             let (client, server) = duplex(1 << 20);
-            let peer = Peer(world::accepted(us, duplex(1).0).peer.into());
-            let identify = tonic::service::InterceptorLayer::new(move |mut request: tonic::Request<()>| {
-                request.extensions_mut().insert(peer.clone());
-                Ok(request)
+            let to = self.to.clone();
+            let adapter = |channel: tonic::transport::Channel| {
+                tower::service_fn(move |request: http::Request<tonic::body::Body>| {
+                    let channel = channel.clone();
+                    async move {
+                        if ["ExchangeService", "FollowService"].iter().any(|it| request.uri().path().contains(it)) {
+                            return Ok(Status::unimplemented("").into_http());
+                        }
+                        tower::ServiceExt::oneshot(channel, request).await
+                    }
+                })
+            };
+            let incoming = stream::iter([Ok::<_, io::Error>(server)]).chain(stream::pending());
+            tokio::spawn(async move {
+                Server::builder().serve_with_incoming(adapter(to.channel(us).await), incoming).await
             });
-            let router = Server::builder()
-                .layer(identify)
-                .add_service(SearchServiceServer::new(api.clone()))
-                .add_service(AlertServiceServer::new(api.clone()))
-                .add_service(HitServiceServer::new(api.clone()))
-                .add_service(FeedServiceServer::new(api.clone()))
-                .add_optional_service((self.release == Release::V3).then(|| ExchangeServiceServer::new(api.clone())));
-            tokio::spawn(
-                router.serve_with_incoming(stream::iter([Ok::<_, io::Error>(server)]).chain(stream::pending())),
-            );
             client
         } else {
             self.to.connection(us)

@@ -21,35 +21,32 @@ async fn search_for(states: &States, caller: Caller, purpose: &str, number: u64)
 
 #[tokio::test(start_paused = true)]
 async fn a_purpose_outside_the_owners_agreement_finds_nothing_and_names_the_source() {
-    for release in [Release::Current, Release::V3] {
-        let states = States::new();
-        states.connect(release);
-        states.create(1, |_| ());
-        states.create(2, |it| core(it).purposes = codes("purpose", &["police-check", "immigration"]));
-        states.follow().await;
-        let found = async |purpose, number| {
-            let response = search_for(&states, officer(), purpose, number).await;
-            let is_named =
-                response.warnings.iter().any(|it| it.code == Findings::NOT_ASKED && it.message.contains(FOLLOWED));
-            (Findings::of(&response.sources, None).verdict(), is_named)
-        };
-        for number in [1, 2] {
-            assert_eq!(found("police-check", number).await, ("CANDIDATES", false));
-            assert_eq!(found("immigration", number).await, ("NO_HIT", true));
-        }
-        change_agreement(&states.nl, THEIRS, |it| it.purposes = codes("purpose", &["border-control", "immigration"]));
-        until("the new purpose", async || {
-            let result = found("immigration", 2).await;
-            assert_ne!(result, ("NO_HIT", false));
-            result == ("CANDIDATES", false)
-        })
-        .await;
-        assert_eq!(found("police-check", 1).await, ("NO_HIT", true));
-        change_agreement(&states.nl, THEIRS, |it| it.purposes = codes("purpose", &["immigration"]));
-        until("the refusal", async || states.state().await.problem.contains("lacks the source's purpose")).await;
-        assert_eq!(states.search(1).await, ("NOT_FULLY_SEARCHED", Vec::new()));
-        states.leader.abort();
+    let states = States::new();
+    states.create(1, |_| ());
+    states.create(2, |it| core(it).purposes = codes("purpose", &["police-check", "immigration"]));
+    states.follow().await;
+    let found = async |purpose, number| {
+        let response = search_for(&states, officer(), purpose, number).await;
+        let is_named =
+            response.warnings.iter().any(|it| it.code == Findings::NOT_ASKED && it.message.contains(FOLLOWED));
+        (Findings::of(&response.sources, None).verdict(), is_named)
+    };
+    for number in [1, 2] {
+        assert_eq!(found("police-check", number).await, ("CANDIDATES", false));
+        assert_eq!(found("immigration", number).await, ("NO_HIT", true));
     }
+    change_agreement(&states.nl, THEIRS, |it| it.purposes = codes("purpose", &["border-control", "immigration"]));
+    until("the new purpose", async || {
+        let result = found("immigration", 2).await;
+        assert_ne!(result, ("NO_HIT", false));
+        result == ("CANDIDATES", false)
+    })
+    .await;
+    assert_eq!(found("police-check", 1).await, ("NO_HIT", true));
+    change_agreement(&states.nl, THEIRS, |it| it.purposes = codes("purpose", &["immigration"]));
+    until("the refusal", async || states.state().await.problem.contains("lacks the source's purpose")).await;
+    assert_eq!(states.search(1).await, ("NOT_FULLY_SEARCHED", Vec::new()));
+    states.leader.abort();
 }
 
 #[tokio::test(start_paused = true)]
@@ -168,4 +165,14 @@ async fn another_cluster_at_the_owners_address_removes_nothing_until_the_source_
     states.follow().await;
     assert_eq!((states.search(1).await.0, states.search(2).await.0), ("NO_HIT", "CANDIDATES"));
     until("the delivery", async || hits::delivery(&states, &hit).await.delivered_at.is_some()).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_store_that_cannot_state_its_terms_is_not_followed_and_is_a_gap() {
+    let states = States::new();
+    states.connect(Release::Adapter);
+    states.create(1, |_| ());
+    states.begin_following().await;
+    until("the remedy", async || states.state().await.problem.contains("release 0.5.0 or later")).await;
+    assert_eq!(states.search(1).await, ("NOT_FULLY_SEARCHED", Vec::new()));
 }

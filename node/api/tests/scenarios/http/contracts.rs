@@ -1,9 +1,9 @@
-//! Validates responses against the OpenAPI file of each release, and against today's. Validation is as strict as a
-//! generated client: an unknown field or enum value is an error, unless [`ADDED`] has it.
+//! Validates responses against the OpenAPI file of the last release, and against today's. An unknown enum value is an
+//! error. So is an unknown field in today's file; the clients of a release ignore those, as the manual requires.
 
 use std::{fs::File, sync::LazyLock};
 
-use alert_api::internal::http::{ROUTES, Verdicts, Writer, message};
+use alert_api::http::{ROUTES, Writer, message};
 use alert_core::pb;
 use boon::{Compiler, Schemas};
 use flate2::read::GzDecoder;
@@ -11,46 +11,25 @@ use prost::Message;
 use prost_reflect::{DynamicMessage, Kind, MessageDescriptor, Value as Field};
 use serde_json::{Value, json};
 
-/// The releases with an HTTP API, and the setting that their clients need.
-const RELEASES: [(&str, Verdicts); 4] = [
-    ("0.2.0", Verdicts::Omitted),
-    ("0.3.0", Verdicts::Included),
-    ("0.4.0", Verdicts::Included),
-    ("0.5.0", Verdicts::Included),
-];
+const RELEASE: &str = "0.5.0";
 
-/// The fields that responses have gained, as the manual allows. The changelog names each. Searches gain none.
-const ADDED: [(&str, &str); 3] =
-    [("Restriction", "wholePerson"), ("SourceRecord", "isUnfinished"), ("ListSourcesResponse", "recordsSteps")];
-
-static CONTRACTS: LazyLock<Vec<Contract>> = LazyLock::new(|| {
-    let released = RELEASES.map(|(release, verdicts)| {
-        let file = File::open(format!("../../proto/released/openapi-{release}.json.gz")).unwrap();
-        Contract::new(release, verdicts, serde_json::from_reader(GzDecoder::new(file)).unwrap())
-    });
-    let today = |verdicts| Contract::new("this build", verdicts, super::openapi::document());
-    released.into_iter().chain([Verdicts::Omitted, Verdicts::Included].map(today)).collect()
+/// The release's, and today's.
+static CONTRACTS: LazyLock<[Contract; 2]> = LazyLock::new(|| {
+    let file = File::open(format!("../../proto/released/openapi-{RELEASE}.json.gz")).unwrap();
+    let released = Contract { release: RELEASE, document: serde_json::from_reader(GzDecoder::new(file)).unwrap() };
+    let mut document = super::openapi::document();
+    for schema in document["components"]["schemas"].as_object_mut().unwrap().values_mut() {
+        schema["additionalProperties"] = false.into();
+    }
+    [released, Contract { release: "this build", document }]
 });
 
 struct Contract {
     release: &'static str,
-    verdicts: Verdicts,
     document: Value,
 }
 
 impl Contract {
-    fn new(release: &'static str, verdicts: Verdicts, mut document: Value) -> Self {
-        for schema in document["components"]["schemas"].as_object_mut().unwrap().values_mut() {
-            schema["additionalProperties"] = false.into();
-        }
-        for (schema, field) in ADDED {
-            if let Some(fields) = document.pointer_mut(&format!("/components/schemas/{schema}/properties")) {
-                fields.as_object_mut().unwrap().entry(field).or_insert(json!({"type": "boolean"}));
-            }
-        }
-        Self { release, verdicts, document }
-    }
-
     fn validate(&self, path: &str, status: u16, bodies: &[Value]) -> Result<(), String> {
         let response = match (status, self.document["paths"].get(path)) {
             (200, Some(item)) => &item["post"]["responses"]["200"],
@@ -69,9 +48,9 @@ impl Contract {
     }
 }
 
-/// Panics unless every client that gets `verdicts` accepts these responses.
-pub fn assert_valid(verdicts: Verdicts, path: &str, status: u16, bodies: &[Value]) {
-    for contract in CONTRACTS.iter().filter(|contract| contract.verdicts == verdicts) {
+/// Panics unless every client accepts these responses.
+pub fn assert_valid(path: &str, status: u16, bodies: &[Value]) {
+    for contract in &*CONTRACTS {
         contract.validate(path, status, bodies).unwrap_or_else(|error| panic!("{error}"));
     }
 }
@@ -110,57 +89,52 @@ fn samples(descriptor: &MessageDescriptor) -> Vec<DynamicMessage> {
     messages
 }
 
-fn encoded_samples(descriptor: MessageDescriptor, verdicts: Verdicts) -> impl Iterator<Item = Value> {
-    let writer = Writer::new(descriptor.clone(), verdicts);
+fn encoded_samples(descriptor: MessageDescriptor) -> impl Iterator<Item = Value> {
+    let writer = Writer::new(descriptor.clone());
     samples(&descriptor).into_iter().map(move |message| {
         let sent = match descriptor.name() {
-            "SearchResponse" => alert_proto::encode(&message.transcode_to::<pb::SearchResponse>().unwrap()),
-            "SearchBatchResponse" => alert_proto::encode(&message.transcode_to::<pb::SearchBatchResponse>().unwrap()),
+            "SearchResponse" => alert_proto::encode(message.transcode_to::<pb::SearchResponse>().unwrap()),
+            "SearchBatchResponse" => alert_proto::encode(message.transcode_to::<pb::SearchBatchResponse>().unwrap()),
             _ => message.encode_to_vec(),
         };
         let json = writer.encode(&sent).unwrap();
-        if verdicts == Verdicts::Included {
-            let reflected = Writer::Reflected(descriptor.clone()).encode(&sent).unwrap();
-            assert_eq!(str::from_utf8(&json), str::from_utf8(&reflected));
-        }
+        let reflected = Writer::Reflected(descriptor.clone()).encode(&sent).unwrap();
+        assert_eq!(str::from_utf8(&json), str::from_utf8(&reflected));
         serde_json::from_slice(&json).unwrap()
     })
 }
 
 #[test]
-fn the_clients_of_each_release_accept_every_field_of_every_response() {
-    for verdicts in [Verdicts::Included, Verdicts::Omitted] {
-        for route in ROUTES {
-            let body = |part| if route.is_batch() { json!({"parts": [part], "failedQueries": 0}) } else { part };
-            let bodies: Vec<_> = encoded_samples(route.method().output(), verdicts).map(body).collect();
-            assert_valid(verdicts, route.path, 200, &bodies);
-        }
-        let errors = encoded_samples(message("ErrorDetail"), verdicts).map(|error| json!({"error": error}));
-        assert_valid(verdicts, "/v1/search", 400, &Vec::from_iter(errors));
+fn the_clients_of_the_last_release_accept_every_field_of_every_response() {
+    for route in &*ROUTES {
+        let body = |part| if route.is_batch() { json!({"parts": [part], "failedQueries": 0}) } else { part };
+        let bodies: Vec<_> = encoded_samples(route.method().output()).map(body).collect();
+        assert_valid(route.path, 200, &bodies);
     }
+    let errors = encoded_samples(message("ErrorDetail")).map(|error| json!({"error": error}));
+    assert_valid("/v1/search", 400, &Vec::from_iter(errors));
 }
 
 #[test]
 fn no_released_path_or_field_is_gone() {
-    let (today, released) = (CONTRACTS.last().unwrap(), &CONTRACTS[..RELEASES.len()]);
-    for old in released {
-        let names = |pointer: &str| {
-            old.document.pointer(pointer).and_then(Value::as_object).into_iter().flat_map(|it| it.keys())
-        };
-        let fields = names("/components/schemas").map(|name| format!("/components/schemas/{name}/properties"));
-        for pointer in fields.chain(["/paths".into()]) {
-            for name in names(&pointer) {
-                let is_kept = today.document.pointer(&pointer).is_some_and(|it| it.get(name).is_some());
-                assert!(is_kept, "{name} in {pointer} of {} is gone", old.release);
-            }
+    let [old, today] = &*CONTRACTS;
+    let names =
+        |pointer: &str| old.document.pointer(pointer).and_then(Value::as_object).into_iter().flat_map(|it| it.keys());
+    let fields = names("/components/schemas").map(|name| format!("/components/schemas/{name}/properties"));
+    for pointer in fields.chain(["/paths".into()]) {
+        for name in names(&pointer) {
+            let is_kept = today.document.pointer(&pointer).is_some_and(|it| it.get(name).is_some());
+            assert!(is_kept, "{name} in {pointer} of {} is gone", old.release);
         }
     }
 }
 
 #[test]
 fn validation_rejects_unknown_and_missing_fields() {
-    let bodies: Vec<_> = encoded_samples(message("SearchResponse"), Verdicts::Included).collect();
-    assert!(CONTRACTS[0].validate("/v1/search", 200, &bodies).unwrap_err().contains("not allowed"));
+    let mut body = encoded_samples(message("SearchResponse")).next().unwrap();
+    body["added"] = true.into();
+    let [released, today] = CONTRACTS.each_ref().map(|it| it.validate("/v1/search", 200, std::slice::from_ref(&body)));
+    assert!(released.is_ok() && today.unwrap_err().contains("not allowed"));
     let error = CONTRACTS.last().unwrap().validate("/v1/search", 200, &[json!({"warnings": []})]).unwrap_err();
     assert!(error.contains("missing properties 'sources'"), "{error}");
 }

@@ -5,7 +5,7 @@
 
 use std::{collections::BTreeMap, env, fs};
 
-use alert_api::internal::http::{ROUTES, Route, TIMEOUT_HEADER, VERDICT_FIELDS, message};
+use alert_api::http::{ROUTES, Route, TIMEOUT_HEADER, message};
 use alert_proto::OlderData;
 use prost_reflect::{EnumDescriptor, FieldDescriptor, FileDescriptor, Kind, MessageDescriptor};
 use serde_json::{Value, json};
@@ -18,7 +18,7 @@ const REQUIRED_IN_CONTEXT: [&str; 3] = ["officerRef", "purpose", "searchId"];
 pub(super) fn document() -> Value {
     let mut schemas = Schemas::default();
     // Requests come first, so that a type that goes in both directions requires no more than a request must have.
-    for route in ROUTES {
+    for route in &*ROUTES {
         schemas.message(&route.method().input());
     }
     schemas.has_all_requests = true;
@@ -162,7 +162,7 @@ impl Schemas {
         }
         let is_required = |name: &&String| match message.name() {
             // A response has every default value. It lacks only unset messages, optional fields and an omitted verdict.
-            _ if has_verdict && VERDICT_FIELDS.contains(&name.as_str()) => false,
+            _ if has_verdict && ["verdict", "reasons"].contains(&name.as_str()) => false,
             _ if self.has_all_requests => {
                 message.get_field_by_json_name(name).is_some_and(|it| !it.supports_presence())
             }

@@ -1,5 +1,7 @@
 //! Validates agreements with partners.
 
+use alert_base::fields::{CANDIDATE_FIELDS, RECORD_FIELDS};
+
 use super::checker::{
     Checker,
     Need::{Optional, Required},
@@ -9,7 +11,6 @@ use crate::{
     limits::LIST_ITEMS_MAX,
     pb,
 };
-use alert_base::fields::{CANDIDATE_FIELDS, RECORD_FIELDS};
 
 const ATTACHMENT_KIND_PREFIX: &str = "attachments.";
 /// Searches per second that no partner reaches: one more digit than the largest member of the Schengen system makes.

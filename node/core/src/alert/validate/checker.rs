@@ -1,8 +1,8 @@
 //! Walks a message, tracks the current field path, and collects validation errors.
 
-use alert_base::text::is_forbidden;
 use std::collections::BTreeSet;
 
+use alert_base::{mangled, text::is_forbidden};
 use prost_types::Timestamp;
 
 use crate::{
@@ -19,7 +19,6 @@ use crate::{
     },
     pb,
 };
-use alert_base::mangled;
 
 /// Whether a field may be absent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

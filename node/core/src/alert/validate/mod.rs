@@ -23,12 +23,10 @@ mod restriction;
 mod rules;
 mod spelling;
 
-use prost::Message;
-
 pub use agreement::validate_agreement;
-pub use alert_base::spreadsheet::is_spreadsheet_number;
 pub use alert_base::{
     fields::{CANDIDATE_FIELDS, RECORD_FIELDS},
+    spreadsheet::is_spreadsheet_number,
     text::is_forbidden,
 };
 use checker::Checker;
@@ -38,6 +36,7 @@ pub use hit::{validate_hit, validate_relayed_hit};
 pub use live_sources::{is_live_source_name, split_remote_id};
 pub use minimum::{minimum_field_paths, quality_flags};
 use parts::{mrz, number, place, place_fields};
+use prost::Message;
 pub use restriction::{validate_link, validate_owner, validate_restriction};
 pub(crate) use rules::rule_document_faults;
 pub use rules::validate_rules;

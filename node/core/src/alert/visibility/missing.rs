@@ -55,7 +55,6 @@ impl MissingEntry {
         Self { purposes: std::mem::take(&mut label.purposes), label }
     }
 
-    #[doc(hidden)]
     pub fn label(&self) -> &Label {
         &self.label
     }

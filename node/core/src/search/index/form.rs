@@ -6,8 +6,10 @@ use smallvec::SmallVec;
 use super::name_entry::Traits;
 use crate::{
     pb,
-    search::Normaliser,
-    search::normalise::{country::Country, date::BirthDate, name::Token},
+    search::{
+        Normaliser,
+        normalise::{country::Country, date::BirthDate, name::Token},
+    },
 };
 
 /// Dates of birth: most have one.

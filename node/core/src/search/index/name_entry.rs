@@ -10,13 +10,16 @@ use super::{
 use crate::{
     alert::{AlertId, LabelId, Partition, StoredAlert},
     pb,
-    search::normalise::{
-        country::Country,
-        date::BirthDate,
-        name::{Role, Token},
-        retyped,
+    search::{
+        Normaliser, Normalisers,
+        normalise::{
+            country::Country,
+            date::BirthDate,
+            name::{Role, Token},
+            retyped,
+        },
+        session::unreadable,
     },
-    search::{Normaliser, Normalisers, session::unreadable},
     state::{View, ViewError, family::Family},
 };
 

@@ -9,12 +9,12 @@
 mod fields;
 mod repair;
 
+use fields::{Layout, layout};
+pub use repair::{parse_query, respaced};
 use thiserror::Error;
 
 use super::normalise::date::Date;
 use crate::alert::{check_digit::icao_9303, party};
-use fields::{Layout, layout};
-pub use repair::{parse_query, respaced};
 
 /// Longest zone that is read, in characters; the largest real one has 90.
 const ZONE_CHARS_MAX: usize = 200;

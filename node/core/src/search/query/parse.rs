@@ -35,7 +35,6 @@ pub fn parse(query: &pb::Query, reference_year: u32, normaliser: Normaliser) -> 
 }
 
 /// As [`parse`]. Nobody is born after `today`.
-#[doc(hidden)]
 pub fn parse_on(
     query: &pb::Query,
     reference_year: u32,

@@ -1,11 +1,10 @@
 //! Common names: which candidates are suppressed as likely namesakes, and which never are.
 
 use super::store::*;
-use crate::search::SearchAnswer;
 use crate::{
     alert::{AlertId, Role, Viewer},
     pb,
-    search::explain,
+    search::{SearchAnswer, explain},
 };
 
 /// So many others are called like the wanted person.

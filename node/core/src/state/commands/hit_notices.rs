@@ -300,7 +300,6 @@ pub(in crate::state) fn receive(
 /// The hits that got a notice from one write.
 #[derive(Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-#[doc(hidden)]
 pub struct Notified {
     pub hits: usize,
     /// Those of them whose reporter has no agreement in force.

@@ -77,13 +77,11 @@ impl HitStatus {
     }
 
     /// True until the reporter replies to a notice that its alert has ended or changed.
-    #[doc(hidden)]
     pub fn has_notice(&self) -> bool {
         self.notices.is_pending
     }
 
     /// If the alert was erased, and the hit has only its notice left: the label of the version that it was about.
-    #[doc(hidden)]
     pub fn remnant_of(&self) -> Option<LabelId> {
         self.notices.remnant_of
     }

@@ -11,19 +11,16 @@ use data_encoding::HEXLOWER;
 use prost::Message;
 
 use super::{Store, bureau, cancel, create, create_alert, id, person};
-use crate::state::{
-    command::{LinePosition, SyncStep},
-    prepared::Shortcut,
-    sites::{SiteCommand, Unchecked},
-};
 use crate::{
     alert::attachment,
     codec, pb,
     state::{
         Meta,
-        command::{Answer, Batch, Command, Done, Outcome, Proposal, Rejection, RequestKey},
+        command::{Answer, Batch, Command, Done, LinePosition, Outcome, Proposal, Rejection, RequestKey, SyncStep},
         exchange::{Delivery, ExchangeCommand, HitSync, Incoming, Phase, Progress, Right},
         family::{Family, is_hashed},
+        prepared::Shortcut,
+        sites::{SiteCommand, Unchecked},
     },
 };
 

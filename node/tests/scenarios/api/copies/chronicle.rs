@@ -5,18 +5,14 @@ use std::{
     ops::Bound,
 };
 
+use alert_api::{Api, Call, Filter};
 use alert_core::{
     alert::{Label, Sight, Viewer},
+    operations::Declared,
     pb,
     state::{Change, FeedEntries},
 };
-use alert_node::{
-    api::{
-        Api,
-        internal::{Call, Filter, operations},
-    },
-    backend::{ForwardedCaller, Level},
-};
+use alert_runtime::backend::{ForwardedCaller, Level};
 
 use super::keeper::{Copy, Keeper, keepers};
 use crate::raft::world::soon;
@@ -40,7 +36,7 @@ impl Chronicle {
             let Keeper { name, caller, context, filter } = keeper;
             let mut asked = pb::ListRequest { context, ..Default::default() };
             let peer = ForwardedCaller { caller, certificate_serial: String::new() };
-            let call = Call::enter(&operations::LIST, peer, soon(5), &mut asked).unwrap();
+            let call = Call::enter(pb::ListRequest::OPERATION, peer, soon(5), &mut asked).unwrap();
             let reading = match api.reading_at(&call, Level::Local).await {
                 Ok(reading) => reading,
                 // A node that was started just now, or that no partner may be served from.

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, time::Duration};
 
-use alert_node::backend::{AdminBackend, Leadership, Store};
+use alert_runtime::backend::{AdminBackend, Leadership, Store};
 use rand::{Rng, rngs::StdRng, seq::SliceRandom};
 use tokio::time::{sleep, timeout};
 

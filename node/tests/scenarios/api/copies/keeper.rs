@@ -9,11 +9,11 @@ use std::{
     time::Duration,
 };
 
+use alert_api::{Api, detail_of, revision_of_cursor};
 use alert_core::{
     alert::{Caller, Role},
-    pb::{self, alert_service_server::AlertService, feed_service_server::FeedService},
+    pb,
 };
-use alert_node::api::{Api, detail_of, internal::revision_of_cursor};
 use futures::StreamExt;
 use prost::Message;
 use rand::{Rng, rngs::StdRng};
@@ -139,7 +139,7 @@ impl KeepingUp {
             };
             let Keeper { caller, context, filter, .. } = self.keeper.clone();
             let export = pb::ExportRequest { context, filter, resume_token: resume_token.clone(), read: None };
-            let mut pages = match answered(api.export(call(caller, export)).await) {
+            let mut pages = match answered(api.call(call(caller, export)).await) {
                 Ok(pages) => pages,
                 Err(_) => {
                     sleep(Duration::from_millis(30)).await;
@@ -186,7 +186,7 @@ impl KeepingUp {
             let Keeper { caller, context, filter, .. } = self.keeper.clone();
             let watch = pb::WatchRequest { context, cursor: cursor.clone(), filter };
             Counts::one(&self.counts.reconnects);
-            let Ok(mut messages) = answered(api.watch(stream(caller, watch)).await) else {
+            let Ok(mut messages) = answered(api.call(stream(caller, watch)).await) else {
                 sleep(Duration::from_millis(30)).await;
                 continue;
             };

@@ -18,16 +18,14 @@ use std::{
     time::Duration,
 };
 
+use alert_api::Api;
 use alert_core::{
     alert::{AlertId, time::from_ms},
-    pb::{self, alert_service_server::AlertService},
+    pb,
     state::{command::Command, family::Family, scan_prefix},
 };
-use alert_node::{
-    api::Api,
-    backend::{Level, Store},
-    raft::options::LogBounds,
-};
+use alert_raft::options::LogBounds;
+use alert_runtime::backend::{Level, Store};
 use prost::Message;
 use rand::{Rng, SeedableRng, rngs::StdRng};
 use tokio::time::{Instant, sleep, timeout};
@@ -138,7 +136,7 @@ async fn truth(api: &Api, keeper: &Keeper) -> (Contents, u64) {
     loop {
         let Keeper { caller, context, filter, .. } = keeper.clone();
         let list = pb::ListRequest { context, filter, page_token, page_size: 1000, read: None };
-        let page = answered(api.list(call(caller, list)).await).expect("a healthy cluster lists");
+        let page = answered(api.call(call(caller, list)).await).expect("a healthy cluster lists");
         contents.extend(page.records.iter().map(|record| (id_of(record), record.encode_to_vec())));
         page_token = page.next_page_token;
         if page_token.is_empty() {

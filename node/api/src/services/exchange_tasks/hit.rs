@@ -1,0 +1,149 @@
+//! Delivers one hit and our messages to the alert's owner, and fetches the owner's messages.
+//!
+//! Every step can be repeated. A report carries the hit's id, by which the owner's store recognises it at any later
+//! time. A message is sent only if the owner's conversation lacks it. Request ids cover the attempts still in flight,
+//! and are all that an adapter or an older release has to go by.
+
+use alert_core::{
+    alert::{Viewer, rules::lists},
+    codec, pb,
+    state::{
+        HitStatus,
+        exchange::{Delivery, HitSync},
+    },
+};
+use prost::Message;
+
+use super::courier::{Courier, Here, Problem, Step};
+use crate::{
+    outbound::{link::Failure, outgoing::Outgoing},
+    services::live::{Access, untrusted},
+};
+
+pub struct Exchange<'a> {
+    pub courier: &'a Courier,
+    pub here: &'a Here,
+    pub hit: &'a pb::Hit,
+    pub status: &'a HitStatus,
+}
+
+impl Exchange<'_> {
+    /// `sync` keeps what was achieved before a failure.
+    pub async fn run(&self, sync: &mut HitSync) -> Step {
+        self.check_reporter(&mut sync.delivery).await?;
+        let mut theirs = self.report_or_get(sync).await?;
+        let delivery = &mut sync.delivery;
+        let home = self.here.rules.home();
+        let us = theirs.reported_by.take();
+        let is_ours = |message: &&pb::HitMessage| {
+            message.from.as_ref().is_some_and(|from| from.code == home || Some(from) == us.as_ref())
+        };
+        sync.is_answered = theirs.answered_at.is_some();
+        let (ours, is_followed) =
+            (Delivery::own_messages(self.hit, home), self.here.rules.followed(&delivery.source).is_some());
+        let is_new = |it: &&pb::HitMessage| !self.hit.conversation.contains(it) && !self.status.has_purged(it);
+        let mut unmatched = ours.clone();
+        for message in &theirs.conversation {
+            if !is_ours(&message) {
+                sync.messages.extend(is_new(&message).then(|| message.encode_to_vec()));
+            } else if let Some(at) = unmatched.iter().position(|it| it.text == message.text) {
+                unmatched.swap_remove(at);
+            } else if is_followed {
+                // Our restore lost it. The source cannot put words in the name of one of our officers.
+                let (from, sent_by) = (Some(pb::Party::new(home)), "recovered from the owner".into());
+                sync.messages.push(pb::HitMessage { from, sent_by, ..message.clone() }.encode_to_vec());
+            }
+        }
+        // The owner's store may have been restored to before any of them: recovered messages are in another order here.
+        if is_followed {
+            delivery.sent = 0;
+        }
+        while let Some(next) = ours.get(delivery.sent) {
+            let written = ours[..=delivery.sent].iter().filter(|it| it.text == next.text).count();
+            if theirs.conversation.iter().filter(is_ours).filter(|it| it.text == next.text).count() < written {
+                let request = pb::ConverseRequest { context: None, hit_id: theirs.id.clone(), text: next.text.clone() };
+                let response = self.send(delivery, Some(delivery.sent + 1), request).await?;
+                // A message that the owner wrote since the fetch is no reply to ours, so it belongs to this exchange.
+                let now = untrusted::hit(response, &self.courier.source).unwrap_or_default();
+                let end = now.conversation.iter().rposition(|it| is_ours(&it)).unwrap_or(0);
+                for message in now.conversation[..end].iter().filter(|it| !is_ours(it) && is_new(it)) {
+                    sync.is_answered |= now.answered_at.is_some() && now.answered_at == message.sent_at;
+                    let bytes = message.encode_to_vec();
+                    if !sync.messages.contains(&bytes) {
+                        sync.messages.push(bytes);
+                    }
+                }
+            }
+            delivery.sent += 1;
+        }
+        Ok(())
+    }
+
+    /// An open desk that reported while the source was down must not learn of a covert alert from the answer.
+    async fn check_reporter(&self, delivery: &mut Delivery) -> Step {
+        let Some(reporter) = delivery.unchecked.clone() else { return Ok(()) };
+        let (rules, id) = (&self.here.rules, &delivery.alert_id);
+        let viewer = Viewer::of_authority(reporter, None, rules);
+        let record = match self.send(delivery, None, pb::GetRequest::new(id)).await {
+            Ok(response) => untrusted::record(response, &self.courier.source, id, &viewer, rules).ok(),
+            Err(problem) if super::deliver::is_outage(&problem) => return Err(problem),
+            Err(_) => None,
+        };
+        (delivery.is_covert, delivery.unchecked) = (!matches!(record, Some((_, Access::Shown))), None);
+        Ok(())
+    }
+
+    /// The hit as the owner has it.
+    async fn report_or_get(&self, sync: &mut HitSync) -> Step<pb::Hit> {
+        let (delivery, source) = (&mut sync.delivery, &self.courier.source);
+        if let Some((id, _)) = delivery.delivered.clone() {
+            match self.send(delivery, None, pb::GetHitRequest { hit_id: id.clone(), ..Default::default() }).await {
+                // An adapter may only take reports.
+                Err(Problem::Source(Failure::Unsupported)) => {
+                    sync.is_finished = true;
+                    return Ok(pb::Hit { id, ..Default::default() });
+                }
+                // The owner's store was restored from a backup without it.
+                Err(Problem::Source(Failure::NotFound)) if id == self.hit.id => {
+                    (delivery.delivered, delivery.sent) = (None, 0)
+                }
+                response => return Ok(untrusted::hit(response?, source)?),
+            }
+        }
+        // The reporter's authority and our receipt stay here.
+        let pb::Hit { id, search_id, outcome, reason_not_possible, report, .. } = self.hit.clone();
+        let (alert_id, version_seen) = (delivery.alert_id.clone(), delivery.version);
+        let hit = pb::Hit {
+            id,
+            alert_id,
+            version_seen,
+            search_id,
+            outcome,
+            reason_not_possible,
+            report,
+            ..Default::default()
+        };
+        let response = self.send(delivery, Some(0), pb::ReportHitRequest { context: None, hit: Some(hit) }).await?;
+        let theirs = untrusted::hit(response, source)?;
+        (delivery.delivered, delivery.sent) = (Some((theirs.id.clone(), self.here.now_ms)), 0);
+        Ok(theirs)
+    }
+
+    /// `write` numbers the report and our messages, so that each has the same request id on every leader.
+    async fn send<M: Outgoing>(&self, delivery: &Delivery, write: Option<usize>, request: M) -> Step<M::Answer> {
+        let mut context = pb::CallContext { search_id: self.hit.search_id.clone(), ..self.courier.context(self.here) };
+        if let Some(purpose) = &delivery.purpose {
+            context.purpose = Some(pb::Code::new(lists::PURPOSE, purpose));
+        }
+        context.request_id = write.map(|number| {
+            let mut name = codec::encode(&(&self.hit.id, number));
+            // After our restore, a new message can take the number of a lost one.
+            if number > 0 && self.here.rules.followed(&delivery.source).is_some() {
+                name.extend(Delivery::own_messages(self.hit, self.here.rules.home())[number - 1].encode_to_vec());
+            }
+            let session = blake3::hash(&name);
+            pb::RequestId { session: session.as_bytes()[..16].to_vec(), sequence: 1 }
+        });
+        self.courier.disclose(context, request).await
+    }
+}

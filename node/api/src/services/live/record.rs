@@ -1,0 +1,246 @@
+//! `Get` and hits on the alert of a live source. A hit is stored here, and the leader delivers it.
+//!
+//! Before feature version 3, a report goes straight to the source, and its id is "SOURCE:TOKEN". Such ids stay valid.
+
+use alert_core::{
+    alert::{Partition, Passage, canonicalise, is_urgent, rules::lists, validate::validate_hit},
+    pb,
+    state::exchange::{Delivery, ExchangeCommand},
+};
+use alert_runtime::backend::Level;
+use data_encoding::BASE32_DNSSEC;
+use prost::Message;
+
+use super::{Access, RemoteId, entitled, has_ended, passage, purpose, relay::Relay, untrusted};
+use crate::{
+    errors::{ApiError, ApiResult, ErrorCode},
+    outbound::{
+        link::{Failure, Lane},
+        outgoing::Outgoing,
+    },
+    pipeline::{api::Api, call::Call, read::Reading, redact::free_text, write::NO_ID},
+    request::tokens::TokenKind,
+    services::hits::naming_officer,
+};
+
+/// The content of the hit id that a caller gets: the source's name, its id of the hit, the reporter's authority, and
+/// whether the reporter may know of covert alerts. The source sees all our callers as one, so it cannot keep one
+/// authority's hits from another.
+type HitToken = (String, String, String, bool);
+
+impl Api {
+    pub(crate) async fn get_remote(
+        &self,
+        call: &Call,
+        alert: RemoteId<'_>,
+        options: Option<&pb::ReadOptions>,
+    ) -> ApiResult<pb::GetResponse> {
+        let reading = self.reading(call, options).await?;
+        let relay = self.relay_to(call, &reading, "alert_id", alert)?;
+        let record = visible_record(relay, alert).await?;
+        let info = record.info.clone().unwrap_or_default();
+        let answer = self.disclose_remote(relay, options, "alert_id", alert, given(&info.id, info.version)).await?;
+        Ok(pb::GetResponse { answer: Some(answer), record: Some(record), links: Vec::new() })
+    }
+
+    pub(crate) async fn report_remote_hit(
+        &self,
+        call: &Call,
+        alert: RemoteId<'_>,
+        told: &pb::Hit,
+    ) -> ApiResult<pb::HitResponse> {
+        let reading = self.reading_at(call, Level::Linearizable).await?;
+        let relay = self.relay_to(call, &reading, "hit.alert_id", alert)?;
+        // The receipt stays here: it is a position in our audit log.
+        let mut hit = pb::Hit {
+            alert_id: NO_ID.to_string(),
+            version_seen: told.version_seen,
+            search_id: told.search_id.clone(),
+            outcome: told.outcome.clone(),
+            reason_not_possible: told.reason_not_possible.clone(),
+            report: told.report.clone(),
+            ..Default::default()
+        };
+        canonicalise(&mut hit, &reading.rules);
+        ApiError::unless_valid(ErrorCode::RequestInvalid, "hit", validate_hit(&hit, &reading.rules, reading.now_ms))?;
+        let receipt = self.receipt_from(call, "hit.receipt", &told.receipt)?.0;
+        let judged = for_outbox(relay, alert, pb::Hit { receipt, conversation: naming_officer(call), ..hit }).await;
+        self.change_hit(call, reading.clone(), judged.map(|it| (it.into(), Vec::new()))).await
+    }
+
+    /// Adds the reporter's message to a hit.
+    pub(crate) async fn converse_remote(
+        &self,
+        call: &Call,
+        hit: RemoteId<'_>,
+        text: &str,
+    ) -> ApiResult<pb::HitResponse> {
+        if text.trim().is_empty() {
+            return Err(ApiError::field("text", "REQUIRED", "the message text is required"));
+        }
+        let text = free_text("text", text)?;
+        let reading = self.reading_at(call, Level::Linearizable).await?;
+        let relay = self.relay_to(call, &reading, "hit_id", hit)?;
+        let request = pb::ConverseRequest { context: None, hit_id: self.open_hit_id(relay, hit)?, text };
+        self.change_remote_hit(relay, request, "hit").await
+    }
+
+    pub(crate) async fn get_remote_hit(
+        &self,
+        call: &Call,
+        id: RemoteId<'_>,
+        options: Option<&pb::ReadOptions>,
+    ) -> ApiResult<pb::HitResponse> {
+        let reading = self.reading(call, options).await?;
+        let relay = self.relay_to(call, &reading, "hit_id", id)?;
+        let request = pb::GetHitRequest { hit_id: self.open_hit_id(relay, id)?, ..Default::default() };
+        let hit = relay.send(Lane::Single, request, |response| untrusted::hit(response, relay.source)).await?;
+        let hit = self.shown_remote(relay, hit.map_err(|failure| error(relay, failure, "hit"))?);
+        let answer = self.disclose_remote(relay, options, "hit_id", id, given(&hit.alert_id, hit.version_seen)).await?;
+        Ok(pb::HitResponse { answer: Some(answer), hit: Some(hit) })
+    }
+
+    /// The source applies a retry at most once, by its request id.
+    async fn change_remote_hit<M: Outgoing<Answer = pb::HitResponse>>(
+        &self,
+        relay: Relay<'_>,
+        request: M,
+        subject: &str,
+    ) -> ApiResult<pb::HitResponse> {
+        let hit = relay.send(Lane::Single, request, |response| untrusted::hit(response, relay.source)).await?;
+        let hit = hit.map_err(|failure| {
+            let maybe_applied = matches!(failure, Failure::TimedOut | Failure::Unreachable | Failure::Malformed);
+            Box::new(ApiError { maybe_applied, ..*error(relay, failure, subject) })
+        })?;
+        let disclosed = vec![given(&hit.alert_id, hit.version_seen)];
+        let answer = self.written_all(relay.call, relay.reading.handle.meta.revision, disclosed).await?;
+        Ok(pb::HitResponse { answer: Some(answer), hit: Some(self.shown_remote(relay, hit)) })
+    }
+
+    /// The source that `id` names, if the caller may ask it. `field` is where the request has the id.
+    fn relay_to<'a>(
+        &'a self,
+        call: &'a Call,
+        reading: &'a Reading,
+        field: &str,
+        id: RemoteId<'_>,
+    ) -> ApiResult<Relay<'a>> {
+        let is_named = |source: &&pb::LiveSource| source.name.eq_ignore_ascii_case(id.source);
+        if let Some(source) = entitled(call, reading).into_iter().find(is_named) {
+            return Ok(Relay { api: self, call, reading, source });
+        }
+        Err(match reading.rules.live_sources().iter().find(is_named) {
+            Some(source) if has_ended(reading, source) => {
+                ApiError::new(ErrorCode::NotPermitted, format!("our agreement with {} has ended", source.name))
+            }
+            Some(source) => {
+                let message = format!("live source {} is not open to this role, authority or purpose", source.name);
+                ApiError::new(ErrorCode::NotPermitted, message)
+            }
+            None => {
+                ApiError::field(field, "MALFORMED", "must be a hyphenated UUID, or start with a live source's name")
+            }
+        })
+    }
+
+    /// Audits a read, unless the caller has lost its entitlement while the source was awaited.
+    async fn disclose_remote(
+        &self,
+        Relay { call, reading, .. }: Relay<'_>,
+        options: Option<&pb::ReadOptions>,
+        field: &str,
+        id: RemoteId<'_>,
+        disclosed: pb::AuditDisclosure,
+    ) -> ApiResult<pb::AnswerContext> {
+        let newer = self.newer_after_wait(call, reading, options).await?;
+        let reading = newer.as_ref().unwrap_or(reading);
+        let relay = self.relay_to(call, reading, field, id)?;
+        if passage(reading, relay.source) != Passage::Open {
+            return Err(error(relay, Failure::NotInForce, field));
+        }
+        self.disclose(call, reading, vec![disclosed]).await
+    }
+
+    /// The hit with the id and the reporter that our caller knows it by.
+    fn shown_remote(&self, relay: Relay<'_>, hit: pb::Hit) -> pb::Hit {
+        let (source, caller) = (&relay.source.name, relay.call.caller());
+        let token: HitToken = (source.clone(), hit.id, caller.authority.clone(), caller.role.sees_covert());
+        let sealed = self.sealer().seal(TokenKind::RemoteHit, &self.store().cluster(), token);
+        pb::Hit {
+            id: format!("{source}:{}", BASE32_DNSSEC.encode(&sealed)),
+            reported_by: Some(pb::Party::new(relay.reading.rules.home())),
+            reporting_authority: Some(pb::Code::new(lists::AUTHORITY, &caller.authority)),
+            ..hit
+        }
+    }
+
+    /// The source's own id of a hit that the caller's authority reported.
+    fn open_hit_id(&self, relay: Relay<'_>, hit: RemoteId<'_>) -> ApiResult<String> {
+        let caller = relay.call.caller();
+        let sealed = BASE32_DNSSEC.decode(hit.id.as_bytes()).unwrap_or_default();
+        match self.sealer().open::<HitToken>(TokenKind::RemoteHit, &self.store().cluster(), &sealed) {
+            Ok((source, id, authority, may_be_covert))
+                if source == relay.source.name
+                    && authority == caller.authority
+                    && (caller.role.sees_covert() || !may_be_covert) =>
+            {
+                Ok(id)
+            }
+            _ => Err(ApiError::not_found("hit")),
+        }
+    }
+}
+
+/// Fetches a record. One that the caller may not see is not found.
+async fn visible_record(relay: Relay<'_>, alert: RemoteId<'_>) -> ApiResult<pb::AlertRecord> {
+    match relay.fetch(alert.id, Lane::Single).await?.map_err(|failure| error(relay, failure, "alert"))? {
+        (record, Access::Shown) => Ok(record),
+        _ => Err(ApiError::not_found("alert")),
+    }
+}
+
+/// The command that stores a valid report. It needs no response from the source: without the record, the hit counts
+/// as urgent, and as covert if its reporter may know of such alerts.
+async fn for_outbox(relay: Relay<'_>, alert: RemoteId<'_>, hit: pb::Hit) -> ApiResult<ExchangeCommand> {
+    let (caller, rules) = (relay.call.caller(), &relay.reading.rules);
+    let sees_covert = caller.role.sees_covert();
+    let record = match relay.fetch(alert.id, Lane::Single).await? {
+        Ok((record, Access::Shown)) => record.alert,
+        Ok(_) => return Err(ApiError::not_found("alert")),
+        // The alert may have been cancelled since. An open desk must not tell that from a covert one.
+        Err(Failure::NotFound) if !sees_covert => return Err(ApiError::not_found("alert")),
+        Err(_) => None,
+    };
+    let category = record.as_ref().and_then(|it| it.core.as_ref()?.category.clone()).unwrap_or_default().value;
+    let delivery = Delivery {
+        source: relay.source.name.clone(),
+        alert_id: alert.id.into(),
+        version: hit.version_seen,
+        purpose: Some(purpose(relay.call, relay.reading).into()),
+        is_covert: sees_covert && rules.partition(&category) == Partition::Covert,
+        unchecked: (!sees_covert && record.is_none()).then(|| caller.clone()),
+        ..Delivery::default()
+    };
+    let hit = pb::Hit {
+        alert_id: format!("{}:{}", delivery.source, alert.id),
+        reported_by: Some(pb::Party::new(rules.home())),
+        reporting_authority: Some(pb::Code::new(lists::AUTHORITY, &caller.authority)),
+        ..hit
+    };
+    let (id, is_urgent) = (relay.api.new_id(), record.is_none_or(|record| is_urgent(&record, rules)));
+    Ok(ExchangeCommand::ReportRemoteHit { id, hit: hit.encode_to_vec(), is_urgent, category, delivery })
+}
+
+fn given(alert_id: &str, version: u64) -> pb::AuditDisclosure {
+    pb::AuditDisclosure { alert_id: alert_id.into(), version, what: "record".into() }
+}
+
+/// `subject` is "alert" or "hit".
+fn error(relay: Relay<'_>, failure: Failure, subject: &str) -> Box<ApiError> {
+    let code = match failure {
+        Failure::NotFound => return ApiError::not_found(subject),
+        Failure::Refused(_) | Failure::Unsupported | Failure::Throttled(_) => ErrorCode::SourceRefused,
+        _ => ErrorCode::SourceUnavailable,
+    };
+    ApiError::new(code, format!("the call to live source {} failed: {failure}", relay.source.name))
+}
