@@ -12,11 +12,20 @@ use alert_client::{
     ClientConfig, Config,
     json::{self, JsonMessage},
 };
+use alert_formats::Encoding;
 
 use crate::{
     exit::Failure,
     limits::{self, Document},
 };
+
+/// The option of every command that reads a text file.
+#[derive(clap::Args, Clone, Copy, Default)]
+pub struct Decoding {
+    /// The encoding of text without a byte order mark, such as windows-1252 or utf-16le; default: UTF-8.
+    #[arg(long, value_name = "NAME")]
+    pub encoding: Option<Encoding>,
+}
 
 fn unusable(path: &Path, cause: impl Display) -> Failure {
     Failure::usage(format!("{}: {cause}", path.display()))
@@ -40,28 +49,24 @@ pub fn open(path: &Path) -> Result<(Box<dyn Read + Send>, u64), Failure> {
     Ok((Box::new(file), size))
 }
 
-/// As [`open`], for a file whose encoding the user may have named.
-pub fn open_as(path: &Path, encoding: Option<alert_formats::Encoding>) -> Result<(Box<dyn Read + Send>, u64), Failure> {
-    let (file, size) = open(path)?;
-    match encoding {
-        Some(encoding) => Ok((encoding.decode(file).map_err(|error| unusable(path, error))?, 0)),
-        None => Ok((file, size)),
-    }
-}
-
 /// Reads an alert, an agreement or a hit report from a JSON file. `what` names it in errors.
-pub fn message<M: JsonMessage>(path: &Path, what: &str) -> Result<M, Failure> {
-    message_within(path, what, limits::RECORD)
+pub fn message<M: JsonMessage>(path: &Path, decoding: Decoding, what: &str) -> Result<M, Failure> {
+    message_within(path, decoding, what, limits::RECORD)
 }
 
-pub fn message_within<M: JsonMessage>(path: &Path, what: &str, mut limit: Document) -> Result<M, Failure> {
-    json::from_str_within(&text(path, limit.bytes_max)?, &mut limit.entries_max)
+pub fn message_within<M: JsonMessage>(
+    path: &Path,
+    decoding: Decoding,
+    what: &str,
+    mut limit: Document,
+) -> Result<M, Failure> {
+    json::from_str_within(&text(path, decoding, limit.bytes_max)?, &mut limit.entries_max)
         .map_err(|error| unusable(path, format_args!("invalid {what}: {error}")))
 }
 
 /// The text of a file, or of standard input for "-".
-pub fn text(path: &Path, bytes_max: usize) -> Result<String, Failure> {
-    alert_formats::read_text(open(path)?.0, bytes_max).map_err(|error| unusable(path, error))
+pub fn text(path: &Path, decoding: Decoding, bytes_max: usize) -> Result<String, Failure> {
+    alert_formats::read_text(open(path)?.0, decoding.encoding, bytes_max).map_err(|error| unusable(path, error))
 }
 
 /// The content of a file, unchanged.

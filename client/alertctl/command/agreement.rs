@@ -35,6 +35,8 @@ enum Verb {
     Put {
         /// A file with one agreement as JSON; "-" for standard input.
         file: PathBuf,
+    #[command(flatten)]
+    decoding: input::Decoding,
         /// The version that the JSON is based on, or 0 for a new agreement; default: the version in the JSON.
         #[arg(long)]
         expected_version: Option<u64>,
@@ -115,8 +117,8 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
             app.output.message(&quota, cluster_quota)?;
             return Ok(Exit::Ok);
         }
-        Verb::Put { file, expected_version, dry_run } => {
-            let agreement: pb::Agreement = input::message(&file, "agreement")?;
+        Verb::Put { file, decoding, expected_version, dry_run } => {
+            let agreement: pb::Agreement = input::message(&file, decoding, "agreement")?;
             let receives = agreement.received.is_some();
             let expected_version = expected_version.unwrap_or(agreement.version);
             let request =

@@ -21,6 +21,8 @@ use crate::{
 pub struct Put {
     /// A file with one alert as JSON; "-" for standard input.
     file: PathBuf,
+    #[command(flatten)]
+    decoding: input::Decoding,
     /// For an update: the version that the JSON is based on.
     #[arg(long)]
     expected_version: Option<u64>,
@@ -33,7 +35,7 @@ pub struct Put {
 }
 
 pub async fn put(app: &App, arguments: Put) -> Result<Exit, Failure> {
-    let alert: pb::Alert = input::message(&arguments.file, "alert")?;
+    let alert: pb::Alert = input::message(&arguments.file, arguments.decoding, "alert")?;
     if arguments.check {
         let request = pb::ValidateRequest { alert: Some(alert), ..Default::default() };
         let answer = app.client.validate(request).await?;

@@ -34,6 +34,8 @@ enum Verb {
     Put {
         /// A file with the rules as JSON, with the version that they are based on; "-" for standard input.
         file: PathBuf,
+    #[command(flatten)]
+    decoding: input::Decoding,
         /// Show the effect on the stored alerts; change nothing.
         #[arg(long)]
         dry_run: bool,
@@ -51,8 +53,8 @@ pub async fn run(app: &App, Exchange { verb }: Exchange) -> Result<Exit, Failure
     match verb {
         Some(Verb::Differences) => return super::sharing::differences(app).await,
         Some(Verb::Get) => app.output.text(&json::to_string_pretty(&current))?,
-        Some(Verb::Put { file, dry_run }) => {
-            let rules: pb::ExchangeRules = input::message(&file, "exchange rules")?;
+        Some(Verb::Put { file, decoding, dry_run }) => {
+            let rules: pb::ExchangeRules = input::message(&file, decoding, "exchange rules")?;
             let consequences =
                 if rules.version == current.version { consequences(&current, &rules).join(" ") } else { String::new() };
             let request = pb::PutExchangeRulesRequest { context: None, rules: Some(rules) };

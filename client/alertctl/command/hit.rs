@@ -66,11 +66,13 @@ struct Message {
     id: String,
     /// The message; "-" reads it from standard input.
     text: String,
+    #[command(flatten)]
+    decoding: input::Decoding,
 }
 
 impl Message {
     fn text(&self) -> Result<String, Failure> {
-        if self.text == "-" { input::text(self.text.as_ref(), limits::RECORD.bytes_max) } else { Ok(self.text.clone()) }
+        if self.text == "-" { input::text(self.text.as_ref(), self.decoding, limits::RECORD.bytes_max) } else { Ok(self.text.clone()) }
     }
 }
 
@@ -123,12 +125,14 @@ struct Report {
     /// Read the whole report from a HitReport JSON file, which can also list vehicles, documents and companions.
     #[arg(long, value_name = "FILE", conflicts_with_all = ["country", "city", "place", "time", "action", "circumstances", "contact"])]
     report: Option<PathBuf>,
+    #[command(flatten)]
+    decoding: input::Decoding,
 }
 
 impl Report {
     fn into_hit(self, started: prost_types::Timestamp) -> Result<pb::Hit, Failure> {
         let report = match &self.report {
-            Some(file) => Some(input::message(file, "hit report")?),
+            Some(file) => Some(input::message(file, self.decoding, "hit report")?),
             None => {
                 let country = self.country.map(pb::Party::new);
                 let place = pb::Place { text: self.place, city: self.city, country, ..Default::default() };

@@ -147,10 +147,12 @@ pub async fn withdraw_consent(app: &App, arguments: WithdrawConsent) -> Result<E
 pub struct Duplicates {
     /// A file with one alert as JSON; "-" for standard input.
     file: PathBuf,
+    #[command(flatten)]
+    decoding: input::Decoding,
 }
 
 pub async fn duplicates(app: &App, arguments: Duplicates) -> Result<Exit, Failure> {
-    let alert: pb::Alert = input::message(&arguments.file, "alert")?;
+    let alert: pb::Alert = input::message(&arguments.file, arguments.decoding, "alert")?;
     let request = pb::CheckDuplicatesRequest { alert: Some(alert), ..Default::default() };
     let answer = app.client.check_duplicates(request).await?;
     app.output.message(&answer, |answer| {

@@ -33,6 +33,8 @@ enum Verb {
     Put {
         /// A file with the rules as JSON; "-" for standard input.
         file: PathBuf,
+        #[command(flatten)]
+        decoding: input::Decoding,
         /// The version that the JSON is based on; default: the version in the JSON. If a version is waiting for its
         /// index, give that version.
         #[arg(long)]
@@ -116,8 +118,8 @@ pub async fn run(app: &App, rules: Rules) -> Result<Exit, Failure> {
                 categories => format!("these categories need two officers: {}", categories.join(", ")),
             })?;
         }
-        Verb::Put { file, expected_version, dry_run } => {
-            let rules: pb::Rules = input::message_within(&file, "rules", limits::RULES)?;
+        Verb::Put { file, decoding, expected_version, dry_run } => {
+            let rules: pb::Rules = input::message_within(&file, decoding, "rules", limits::RULES)?;
             let expected_version = expected_version.unwrap_or(rules.version);
             let request = pb::PutRulesRequest { rules: Some(rules), expected_version, ..Default::default() };
             if let Some(exit) = app.guard_policy(Change::Rules(request.clone()), dry_run, "").await? {

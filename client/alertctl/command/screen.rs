@@ -36,9 +36,8 @@ pub struct Screen {
     /// A file that describes the sender's form: sheets, header row, columns and key.
     #[arg(long, value_name = "FILE", value_parser = crate::input::layout)]
     layout: Option<alert_formats::Layout>,
-    /// The encoding of text that is not Unicode, such as windows-1251; default: guessed.
-    #[arg(long, value_name = "NAME")]
-    encoding: Option<alert_formats::Encoding>,
+    #[command(flatten)]
+    decoding: input::Decoding,
     /// Also show likely namesakes: partial matches on a common name, suppressed by default.
     #[arg(long)]
     with_coincidences: bool,
@@ -55,12 +54,12 @@ pub async fn run(app: &App, arguments: Screen) -> Result<Exit, Failure> {
         renamed.map_err(|error| Failure::usage(format!("--column: {error}")))?;
     }
     arguments.ignored.iter().for_each(|header| columns.ignore(header));
-    let mut reader = screening::reader().with_columns(columns);
+    let mut reader = screening::reader().with_columns(columns).with_encoding(arguments.decoding.encoding);
     if let Some(layout) = arguments.layout {
         reader = reader.with_layout(layout);
     }
     for path in &arguments.files {
-        reader.read(&path.display().to_string(), input::open_as(path, arguments.encoding)?.0);
+        reader.read(&path.display().to_string(), input::open(path)?.0);
     }
     let search_id = Uuid::now_v7().to_string();
     let context = Some(pb::CallContext { search_id: search_id.clone(), ..Default::default() });

@@ -148,7 +148,7 @@ impl List {
             is_truncated: false,
         };
         let mut builder = Builder { list, destination, ignored: &options.ignored, report };
-        let mut reader = Reader::new(destination.today);
+        let mut reader = Reader::new(destination.today).with_encoding(encoding);
         let mut has_import_format = false;
         for path in files {
             let failed = |error| match error {
@@ -157,7 +157,7 @@ impl List {
             };
             let entries_before = builder.report.entries;
             if let Some(input) =
-                reader.read(input::open_as(path, encoding)?.0, |item| builder.item(item)).map_err(failed)?
+                reader.read(input::open(path)?.0, |item| builder.item(item)).map_err(failed)?
             {
                 has_import_format = true;
                 builder.import(input, &options, layout).map_err(failed)?;
@@ -318,7 +318,7 @@ impl Builder<'_> {
                     return Err(Error::Invalid("the last row has too few cells: the file is truncated".to_owned()));
                 }
                 if let Some(doubt) = table.doubt(|header| Column::find(header).is_some())? {
-                    self.list.hides_rows |= table.guessed_encoding().is_none_or(|name| !doubt.contains(name));
+                    self.list.hides_rows = true;
                     self.list.partial = Some(doubt);
                 }
                 if table.sheets().iter().any(|sheet| !given.selects(&sheet.name)) {

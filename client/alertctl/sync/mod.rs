@@ -75,6 +75,8 @@ pub struct Sync {
     #[arg(long)]
     revive_expired: bool,
     #[command(flatten)]
+    decoding: crate::input::Decoding,
+    #[command(flatten)]
     tables: Tables,
 }
 
@@ -95,7 +97,7 @@ fn refused(message: impl std::fmt::Display) -> Failure {
 pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
     let (client, run_id) = app.client.with_new_run();
     let app = &App { client, ..app.clone() };
-    let (encoding, layout) = (arguments.tables.encoding, arguments.tables.layout.clone().unwrap_or_default());
+    let (encoding, layout) = (arguments.decoding.encoding, arguments.tables.layout.clone().unwrap_or_default());
     let options = arguments.tables.options(app).await?;
     let (_, authority) = options.owner.clone().ok_or_else(|| Failure::usage("sync needs a bureau's certificate"))?;
     let destination = destination(app, &arguments.source, authority, options.today).await?;

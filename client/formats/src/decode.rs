@@ -1,16 +1,10 @@
-//! Removes the layers around a file's content: gzip, UTF-16 and byte order marks.
+//! Unpacks gzip, and tells text from zip archives and other binary files.
 
 use std::io::{self, Cursor, ErrorKind, Read};
 
-use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
-use encoding_rs_io::DecodeReaderBytesBuilder;
 use flate2::read::MultiGzDecoder;
 
-use crate::{
-    Error,
-    limits::{GZIP_LAYERS_MAX, HEAD_BYTES},
-    signature,
-};
+use crate::{Error, limits::GZIP_LAYERS_MAX, signature};
 
 pub(crate) type Stream = Box<dyn Read + Send>;
 
@@ -21,7 +15,7 @@ pub(crate) struct Source {
 }
 
 impl Source {
-    fn new(rest: impl Read + Send + 'static) -> Self {
+    pub fn new(rest: impl Read + Send + 'static) -> Self {
         Self { head: Vec::new(), rest: Box::new(rest) }
     }
 
@@ -29,7 +23,7 @@ impl Source {
     /// the stream may be a slow pipe.
     pub fn head(&mut self, bytes: usize) -> Result<&[u8], Error> {
         let mut chunk = [0; 8192];
-        while self.head.len() < bytes.min(HEAD_BYTES) {
+        while self.head.len() < bytes {
             match self.rest.read(&mut chunk) {
                 Ok(0) => break,
                 Ok(length) => self.head.extend(&chunk[..length]),
@@ -49,8 +43,8 @@ impl Source {
 pub(crate) enum Content {
     /// A zip archive, which may be a workbook.
     Zip(Source),
-    /// Text without a byte order mark. `is_unicode` is false if its encoding is undeclared: UTF-8 or a legacy one.
-    Text { source: Source, is_unicode: bool },
+    /// Text that is not yet [decoded](crate::encoding::decoded).
+    Text(Source),
 }
 
 pub(crate) fn content(reader: impl Read + Send + 'static) -> Result<Content, Error> {
@@ -65,31 +59,7 @@ pub(crate) fn content(reader: impl Read + Send + 'static) -> Result<Content, Err
         return Ok(Content::Zip(source));
     }
     signature::refuse_binary(head)?;
-    match Encoding::for_bom(head).or_else(|| Some((unmarked_utf16(head)?, 0))) {
-        None => Ok(Content::Text { source, is_unicode: false }),
-        Some((encoding, mark_bytes)) => {
-            source.head.drain(..mark_bytes);
-            if encoding != UTF_8 {
-                source = Source::new(transcoded(source.into_stream(), encoding));
-            }
-            Ok(Content::Text { source, is_unicode: true })
-        }
-    }
-}
-
-/// The text as UTF-8. Invalid bytes become U+FFFD.
-pub(crate) fn transcoded<R: Read>(reader: R, encoding: &'static Encoding) -> impl Read + use<R> {
-    DecodeReaderBytesBuilder::new().encoding(Some(encoding)).bom_sniffing(false).build(reader)
-}
-
-/// In UTF-16, every second byte of ASCII characters is zero. Separators, digits and JSON syntax are ASCII.
-fn unmarked_utf16(head: &[u8]) -> Option<&'static Encoding> {
-    let units = head.as_chunks::<2>().0;
-    let count =
-        |low: usize| units.iter().filter(|unit| unit[low].is_ascii() && unit[low] != 0 && unit[1 - low] == 0).count();
-    [(UTF_16LE, count(0)), (UTF_16BE, count(1))]
-        .into_iter()
-        .find_map(|(encoding, ascii)| (ascii * 3 > units.len()).then_some(encoding))
+    Ok(Content::Text(source))
 }
 
 /// Names gzip in the decoder's errors.

@@ -1,20 +1,20 @@
-//! Legacy character encodings: named by the user, or guessed.
+//! Decodes text: a byte order mark decides, else the encoding that the user names, else UTF-8.
 
 use std::{
-    io::{self, Read},
+    io::{self, BufRead, BufReader, Cursor, Read},
     str::FromStr,
 };
 
-use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
+use encoding_rs::{Decoder, DecoderResult, UTF_8};
 
 use crate::{
     Error,
-    decode::{Content, content, transcoded},
+    decode::{Source, Stream},
     error::quoted,
     limits::HEAD_BYTES,
 };
 
-/// An encoding, parsed from a label such as `windows-1251` or `iso-8859-2`.
+/// An encoding, parsed from a label such as `windows-1251` or `utf-16le`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Encoding(&'static encoding_rs::Encoding);
 
@@ -27,44 +27,101 @@ impl FromStr for Encoding {
     }
 }
 
-impl Encoding {
-    /// Converts a text file to Unicode for any reader. A workbook, or text that is evidently Unicode, keeps its content.
-    ///
-    /// # Errors
-    /// The file cannot be read, or has an unsupported binary format.
-    pub fn decode(self, file: impl Read + Send + 'static) -> Result<Box<dyn Read + Send>, Error> {
-        let (mut source, is_unicode) = match content(file)? {
-            Content::Zip(source) => return Ok(source.into_stream()),
-            Content::Text { source, is_unicode } => (source, is_unicode),
+/// The text of `source` as UTF-8. Reading it fails at the first invalid byte or NUL character.
+///
+/// `named` is the user's choice. It overrides `declared`, the encoding that XML or EDIFACT states for itself.
+pub(crate) fn decoded(
+    mut source: Source,
+    named: Option<Encoding>,
+    declared: Option<&'static encoding_rs::Encoding>,
+) -> Result<Source, Error> {
+    let mut encoding = named.map(|it| it.0).or(declared).unwrap_or(UTF_8);
+    // Most legacy encodings accept any bytes, so they would garble the names of a UTF-8 file without an error.
+    if encoding != UTF_8 && is_unmarked_utf8(source.head(HEAD_BYTES)?) {
+        if named.is_some() {
+            return Err(Error::Invalid(format!("the file is UTF-8, not {}: leave out --encoding", encoding.name())));
+        }
+        encoding = UTF_8;
+    }
+    Ok(Source::new(Text {
+        bytes: BufReader::new(source.into_stream()),
+        decoder: encoding.new_decoder(),
+        ready: Cursor::default(),
+        line_feeds: 0,
+        returns: 0,
+        state: State::Reading,
+    }))
+}
+
+/// True for valid UTF-8 that is not all ASCII, and has no byte order mark. `head` may end within a character.
+fn is_unmarked_utf8(head: &[u8]) -> bool {
+    let valid = match str::from_utf8(head) {
+        Ok(_) => head,
+        Err(error) if error.error_len().is_none() => &head[..error.valid_up_to()],
+        Err(_) => return false,
+    };
+    !valid.is_ascii() && encoding_rs::Encoding::for_bom(head).is_none()
+}
+
+struct Text {
+    bytes: BufReader<Stream>,
+    decoder: Decoder,
+    /// Decoded, and not yet read.
+    ready: Cursor<Vec<u8>>,
+    /// A line ends with either or both, so the larger count is the number of complete lines.
+    line_feeds: usize,
+    returns: usize,
+    state: State,
+}
+
+/// What follows the text that is ready.
+enum State {
+    Reading,
+    Ended,
+    Failed(String),
+}
+
+impl Text {
+    fn decode_block(&mut self) -> io::Result<()> {
+        let bytes = self.bytes.fill_buf()?;
+        let is_last = bytes.is_empty();
+        let room = self.decoder.max_utf8_buffer_length_without_replacement(bytes.len());
+        let mut text = vec![0; room.expect("a block is too small to overflow")];
+        let (result, read, written) = self.decoder.decode_to_utf8_without_replacement(bytes, &mut text, is_last);
+        self.bytes.consume(read);
+        // UTF-16 without a byte order mark is often valid UTF-8, with a NUL beside each letter.
+        let nul = text[..written].iter().position(|byte| *byte == 0);
+        text.truncate(nul.unwrap_or(written));
+        self.line_feeds += text.iter().filter(|byte| **byte == b'\n').count();
+        self.returns += text.iter().filter(|byte| **byte == b'\r').count();
+        self.ready = Cursor::new(text);
+        let line = 1 + self.line_feeds.max(self.returns);
+        self.state = match result {
+            _ if nul.is_some() => State::Failed(format!(
+                "line {line} has a NUL character, as in binary data or in UTF-16 without a byte order mark: save the \
+                 file as UTF-8, or pass --encoding utf-16le or utf-16be"
+            )),
+            DecoderResult::Malformed(..) => State::Failed(format!(
+                "line {line} is not {}: save the file as UTF-8, or pass --encoding with its encoding, such as \
+                 windows-1252",
+                self.decoder.encoding().name()
+            )),
+            DecoderResult::InputEmpty if is_last => State::Ended,
+            DecoderResult::InputEmpty | DecoderResult::OutputFull => State::Reading,
         };
-        let head = source.head(HEAD_BYTES)?;
-        let is_utf8 = match str::from_utf8(head) {
-            Ok(text) => !text.is_ascii(),
-            // The head may end within a character.
-            Err(error) => error.error_len().is_none() && !head[..error.valid_up_to()].is_ascii(),
-        };
-        let encoding = if is_unicode || is_utf8 { encoding_rs::UTF_8 } else { self.0 };
-        Ok(Box::new("\u{feff}".as_bytes().chain(transcoded(source.into_stream(), encoding))))
+        Ok(())
     }
 }
 
-/// The likeliest legacy encoding. `None` for ASCII, and for text with any character in UTF-8: in a mixture, a legacy
-/// encoding would garble the UTF-8 rows unnoticed.
-pub(crate) fn guess(mut text: impl Read) -> io::Result<Option<&'static encoding_rs::Encoding>> {
-    let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
-    let (mut block, mut is_ascii) = (Vec::new(), true);
-    loop {
-        let kept = block.len();
-        let is_last = text.by_ref().take(HEAD_BYTES as u64).read_to_end(&mut block)? == 0;
-        if block.utf8_chunks().any(|chunk| !chunk.valid().is_ascii()) {
-            return Ok(None);
+impl Read for Text {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        while self.ready.fill_buf()?.is_empty() {
+            match &self.state {
+                State::Reading => self.decode_block()?,
+                State::Ended => break,
+                State::Failed(message) => return Err(Error::Invalid(message.clone()).into()),
+            }
         }
-        is_ascii &= !detector.feed(&block[kept..], is_last);
-        if is_last {
-            // The hint favours Windows-1252, in which Excel saves CSV in the United Kingdom.
-            return Ok((!is_ascii).then(|| detector.guess(Some(b"uk"), Utf8Detection::Deny)));
-        }
-        // The block may end within a character.
-        block = block.utf8_chunks().last().map(|chunk| chunk.invalid().to_vec()).unwrap_or_default();
+        self.ready.read(buffer)
     }
 }

@@ -3,8 +3,9 @@
 use std::io::Read;
 
 use crate::{
-    Error,
+    Encoding, Error,
     decode::{Content, Source, content},
+    encoding::decoded,
     json::Records,
     limits::HEAD_BYTES,
     signature,
@@ -23,22 +24,22 @@ pub enum Input {
 
 impl Input {
     /// Detects the format. JSON is then read as it arrives. A table is copied first, so that it can be read twice.
+    /// `encoding` applies to text without a byte order mark; the default is UTF-8.
     ///
     /// # Errors
-    /// The format is not supported, or the table is too large or corrupt.
-    pub fn open(reader: impl Read + Send + 'static) -> Result<Self, Error> {
-        Self::from_content(content(reader)?)
+    /// The format is not supported, the text cannot be decoded, or the table is too large or corrupt.
+    pub fn open(reader: impl Read + Send + 'static, encoding: Option<Encoding>) -> Result<Self, Error> {
+        match content(reader)? {
+            Content::Zip(source) => Table::workbook(source.into_stream()).map(Self::Table),
+            Content::Text(source) => Self::from_text(decoded(source, encoding, None)?),
+        }
     }
 
-    pub(crate) fn from_content(content: Content) -> Result<Self, Error> {
-        let (mut source, is_unicode) = match content {
-            Content::Zip(source) => return Table::workbook(source.into_stream()).map(Self::Table),
-            Content::Text { source, is_unicode } => (source, is_unicode),
-        };
+    pub(crate) fn from_text(mut source: Source) -> Result<Self, Error> {
         if is_json(&mut source)? {
             return Ok(Self::Json(Records::new(source.into_stream())));
         }
-        Table::delimited(source.into_stream(), is_unicode).map(Self::Table)
+        Table::delimited(source.into_stream()).map(Self::Table)
     }
 }
 
@@ -70,27 +71,27 @@ fn starts_json(head: &[u8]) -> bool {
     }
 }
 
-/// Reads a file that holds one text, such as a JSON document, after unpacking gzip and decoding UTF-16.
+/// Reads a file that holds one text, such as a JSON document, and decodes it as [`Input::open`] does.
 ///
 /// # Errors
 /// The file is empty or not text, or the text is longer than `bytes_max`.
-pub fn read_text(reader: impl Read + Send + 'static, bytes_max: usize) -> Result<String, Error> {
-    let Content::Text { source, .. } = content(reader).map_err(expecting_text)? else {
+pub fn read_text(
+    reader: impl Read + Send + 'static,
+    encoding: Option<Encoding>,
+    bytes_max: usize,
+) -> Result<String, Error> {
+    let Content::Text(source) = content(reader).map_err(expecting_text)? else {
         return Err(signature::unsupported("an Excel workbook or another zip archive", EXPECTED_TEXT));
     };
     let mut bytes = Vec::new();
-    source.into_stream().take(bytes_max as u64 + 1).read_to_end(&mut bytes)?;
+    decoded(source, encoding, None)?.into_stream().take(bytes_max as u64 + 1).read_to_end(&mut bytes)?;
     if bytes.len() > bytes_max {
         return Err(Error::TooLarge(format!("the file is larger than the limit of {} MiB", bytes_max >> 20)));
     }
     if bytes.trim_ascii().is_empty() {
         return Err(Error::Invalid("the file is empty".to_owned()));
     }
-    String::from_utf8(bytes).map_err(|error| {
-        let valid = &error.as_bytes()[..error.utf8_error().valid_up_to()];
-        let line = 1 + valid.iter().filter(|byte| **byte == b'\n').count();
-        Error::Invalid(format!("line {line} is not UTF-8: save the file as UTF-8"))
-    })
+    Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
 
 /// Replaces advice that suits only files of records.

@@ -29,11 +29,6 @@ pub struct Record {
 /// Why a record's text could not be read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Defect {
-    /// It is not UTF-8. The text has U+FFFD for the invalid bytes.
-    NotUtf8 {
-        /// The line of the first invalid byte.
-        line: u64,
-    },
     /// It is longer than [`RECORD_BYTES_MAX`]. The text is its start.
     TooLong,
 }
@@ -293,16 +288,10 @@ impl Records {
 }
 
 fn record(place: Place, bytes: Vec<u8>) -> Record {
-    let (mut text, defect) = match String::from_utf8(bytes) {
-        Ok(text) => (text, None),
-        Err(error) => {
-            let valid = &error.as_bytes()[..error.utf8_error().valid_up_to()];
-            let line = place.line + valid.iter().filter(|byte| **byte == b'\n').count() as u64;
-            (String::from_utf8_lossy(error.as_bytes()).into_owned(), Some(Defect::NotUtf8 { line }))
-        }
-    };
+    // The input is UTF-8, but a filler may have taken the first byte of a character.
+    let mut text = String::from_utf8(bytes).unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into());
     text.truncate(text.trim_end_matches([' ', '\t', '\r', '\n', ',']).len());
-    Record { place, text, defect }
+    Record { place, text, defect: None }
 }
 
 impl Iterator for Records {

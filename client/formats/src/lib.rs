@@ -1,7 +1,7 @@
 //! Readers for the files that users bring. The format is detected from the content, never from the file name, and every
 //! reader stays within the [`limits`].
 //!
-//! - [`Input`] unpacks gzip, decodes UTF-16 and detects the format.
+//! - [`Input`] unpacks gzip, decodes text and detects the format.
 //! - [`json`] splits NDJSON, JSON arrays and pretty-printed JSON into records.
 //! - [`table`] reads the rows of CSV files and Excel workbooks. It knows nothing about alerts.
 //! - [`Layout`] describes a sender's form to every reader of tables.

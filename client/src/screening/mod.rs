@@ -234,18 +234,10 @@ impl Screening {
 }
 
 impl AlertClient {
-    /// Searches for every traveller of `lists` in one batch.
+    /// Searches for every traveller of `lists` in one batch, with their other names, vehicles and craft.
     ///
     /// # Errors
     /// The batch was rejected or no node responded. Nobody is then clear.
-    pub async fn screen(&self, options: BatchOptions, lists: Vec<Manifest>) -> Result<Screening, Error> {
-        self.screen_lists(options, lists.into_iter().map(List::from).collect(), Namesakes::Count).await
-    }
-
-    /// As [`AlertClient::screen`], with the other names, vehicles and craft of [`Reader::into_lists`].
-    ///
-    /// # Errors
-    /// As [`AlertClient::screen`].
     pub async fn screen_lists(
         &self,
         mut options: BatchOptions,

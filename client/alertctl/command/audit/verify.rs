@@ -31,7 +31,7 @@ const HEAD_DIGITS: usize = 16;
 /// The anchors of one node out of a file.
 pub fn read_anchors(file: &Path, node_id: Option<u64>) -> Result<Vec<Anchor>, Failure> {
     let wrong = |what: &str| Failure::usage(format!("{}: {what}", file.display()));
-    let read: pb::AuditAnchorsResponse = input::message_within(file, "anchors", limits::ANCHORS)?;
+    let read: pb::AuditAnchorsResponse = input::message_within(file, Default::default(), "anchors", limits::ANCHORS)?;
     let of_node: Vec<_> =
         read.anchors.into_iter().filter(|anchor| node_id.is_none_or(|id| id == anchor.node_id)).collect();
     if of_node.windows(2).any(|pair| pair[0].node_id != pair[1].node_id) {

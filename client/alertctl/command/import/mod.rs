@@ -76,17 +76,19 @@ pub struct Import {
     #[arg(long)]
     last_wins: bool,
     #[command(flatten)]
+    decoding: input::Decoding,
+    #[command(flatten)]
     tables: tables::Tables,
 }
 
 pub async fn run(app: &App, arguments: Import) -> Result<Exit, Failure> {
     let name = arguments.file.display().to_string();
     let mut rejects = Rejects::new(&arguments.file, arguments.rejected, arguments.check)?;
-    let (file, size) = input::open_as(&arguments.file, arguments.tables.encoding)?;
+    let (file, size) = input::open(&arguments.file)?;
     let progress = bar(size);
-    let encoding = arguments.tables.encoding;
     let mut settings = reader::Settings {
         checkpoint: Default::default(),
+        encoding: arguments.decoding.encoding,
         layout: arguments.tables.layout.clone().unwrap_or_default(),
         tables: arguments.tables.options(app).await?,
         last_wins: arguments.last_wins,
@@ -99,15 +101,14 @@ pub async fn run(app: &App, arguments: Import) -> Result<Exit, Failure> {
         resume = Resume::open(
             app,
             &arguments.file,
-            &format!("{:?}", (tables, &settings.layout, encoding, settings.last_wins)),
+            &format!("{:?}", (tables, &settings.layout, settings.encoding, settings.last_wins)),
         )
         .await;
         settings.checkpoint = resume.as_ref().map(|it| it.found.clone()).unwrap_or_default();
     }
     // A pipe cannot be read twice.
     if !arguments.check && !input::is_stdin(&arguments.file) && arguments.file.is_file() {
-        app.guard_run(async |total| preview_file(app, &arguments.file, encoding, settings.clone(), total).await)
-            .await?;
+        app.guard_run(async |total| preview_file(app, &arguments.file, settings.clone(), total).await).await?;
         progress.reset();
     }
     let (client, run_id) = resume.as_mut().map_or_else(|| app.client.with_new_run(), |it| it.run(&app.client));
@@ -160,11 +161,10 @@ pub async fn run(app: &App, arguments: Import) -> Result<Exit, Failure> {
 async fn preview_file(
     app: &App,
     path: &Path,
-    encoding: Option<alert_formats::Encoding>,
     settings: reader::Settings,
     total: Arc<Total>,
 ) -> Result<Option<pb::Preview>, Failure> {
-    let (file, size) = input::open_as(path, encoding)?;
+    let (file, size) = input::open(path)?;
     let progress = bar(size).with_message("preview");
     let (mut reading, alerts) =
         Reading::start(file, reader::Settings { stops_early: false, ..settings }, progress.clone());

@@ -6,7 +6,7 @@ use std::{
 };
 
 use alert_client::pb;
-use alert_formats::{Input, Place, alerts};
+use alert_formats::{Encoding, Input, Place, alerts};
 use futures::executor::block_on;
 use indicatif::{ProgressBar, ProgressStyle};
 use tokio::{
@@ -25,6 +25,7 @@ use crate::limits::{IMPORT_IN_FLIGHT_BYTES, IMPORT_READ_AHEAD, REJECTED_AT_START
 pub struct Settings {
     pub tables: alerts::Options,
     pub layout: alert_formats::Layout,
+    pub encoding: Option<Encoding>,
     pub last_wins: bool,
     pub checkpoint: Checkpoint,
     /// Stop if the first records are all invalid.
@@ -92,8 +93,9 @@ impl Reading {
             count: 0,
             checkpoint: settings.checkpoint,
         };
-        let thread =
-            tokio::task::spawn_blocking(move || sender.read(file, &settings.tables, settings.layout, &progress));
+        let thread = tokio::task::spawn_blocking(move || {
+            sender.read(file, settings.encoding, &settings.tables, settings.layout, &progress)
+        });
         (Self { events, go_on: Some(go_on), rejected: 0, thread }, alerts)
     }
 
@@ -135,11 +137,12 @@ impl Sender {
     fn read(
         &mut self,
         file: Box<dyn Read + Send>,
+        encoding: Option<Encoding>,
         options: &alerts::Options,
         layout: alert_formats::Layout,
         progress: &ProgressBar,
     ) -> Result<(), Stop> {
-        match Input::open(progress.wrap_read(file))? {
+        match Input::open(progress.wrap_read(file), encoding)? {
             Input::Json(mut records) => {
                 if !options.sheets.is_empty() {
                     self.emit(Event::Note("--sheet has no effect on JSON".to_owned()))?;

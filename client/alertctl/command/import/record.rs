@@ -68,8 +68,6 @@ impl Record {
             Some(Defect::TooLong) => {
                 format!("longer than {RECORD_BYTES_MAX} bytes; the rejects file keeps only its start")
             }
-            Some(Defect::NotUtf8 { line }) if line == place.line => "not UTF-8: save the file as UTF-8".to_owned(),
-            Some(Defect::NotUtf8 { line }) => format!("not UTF-8 in line {line}: save the file as UTF-8"),
         };
         Self::from_text(place, text, None, vec![fault::fault("", NOT_AN_ALERT, message)], 0)
     }

@@ -64,7 +64,7 @@ impl Resume {
         let input = blake3::hash(format!("{identity:?} {cluster} {epoch} {lineage} {settings}").as_bytes()).to_string();
         let (path, mut found) = (file.with_added_extension("progress"), Checkpoint::default());
         if path.exists() {
-            let text = input::text(&path, 32 * REJECTED_MAX).unwrap_or_default();
+            let text = input::text(&path, Default::default(), 32 * REJECTED_MAX).unwrap_or_default();
             let Ok(stored) = serde_json::from_str::<Checkpoint>(&text) else {
                 say(format_args!(
                     "warning: {} is no checkpoint, so this import cannot resume: move it away",

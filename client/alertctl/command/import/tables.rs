@@ -24,9 +24,6 @@ pub struct Tables {
     /// A file that describes the sender's form: sheets, header row, columns and key.
     #[arg(long, value_name = "FILE", value_parser = crate::input::layout)]
     pub layout: Option<alert_formats::Layout>,
-    /// The encoding of text that is not Unicode, such as windows-1251; default: guessed.
-    #[arg(long, value_name = "NAME")]
-    pub encoding: Option<alert_formats::Encoding>,
 }
 
 fn default(text: &str) -> Result<(Column, String), String> {

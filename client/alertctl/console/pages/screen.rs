@@ -30,6 +30,29 @@ use crate::{
     },
 };
 
+/// The label and the description of each choice beside UTF-8.
+const ENCODINGS: [(&str, &str); 19] = [
+    ("windows-1252", "Western European, as Excel saves CSV in the UK"),
+    ("utf-16le", "Unicode, little-endian"),
+    ("utf-16be", "Unicode, big-endian"),
+    ("windows-1256", "Arabic"),
+    ("windows-1257", "Baltic"),
+    ("windows-1250", "Central European"),
+    ("iso-8859-2", "Central European"),
+    ("gb18030", "Chinese, simplified"),
+    ("big5", "Chinese, traditional"),
+    ("windows-1251", "Cyrillic"),
+    ("iso-8859-5", "Cyrillic"),
+    ("koi8-r", "Cyrillic"),
+    ("windows-1253", "Greek"),
+    ("windows-1255", "Hebrew"),
+    ("shift_jis", "Japanese"),
+    ("euc-kr", "Korean"),
+    ("windows-874", "Thai"),
+    ("windows-1254", "Turkish"),
+    ("windows-1258", "Vietnamese"),
+];
+
 pub fn page(console: &Console<'_>, form: &Form, results: Markup) -> Page {
     let hint = format!(
         "PAXLST with all its parts, a General Aviation Report, a table with a header row, or MRZ lines. Up to {} MiB.",
@@ -37,10 +60,12 @@ pub fn page(console: &Console<'_>, form: &Form, results: Markup) -> Page {
     );
     let files = html! { input type="file" id="files" name="files" multiple aria-describedby="files-help"; };
     let layout = html! { input type="file" id="layout" name="layout" aria-describedby="layout-help"; };
+    let encodings = ENCODINGS.map(|(label, description)| (label.to_owned(), format!("{description} ({label})")));
     let body = html! {
         @if !results.0.is_empty() { (results) h2 { "Screen another list" } }
         form method="post" action="screen" enctype="multipart/form-data" autocomplete="off" spellcheck="false" {
             (form.field("files", "Passenger or crew list", &hint, files))
+            (form.select("encoding", "Encoding of the list (--encoding)", "UTF-8, or as the file states", &encodings))
             (form.field("layout", "Layout file (optional)", "Describes a form that is not recognised.", layout))
             (form.checkbox("namesakes", "Also show likely namesakes"))
             (form.context_fields(console))
@@ -54,11 +79,14 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
     let files = take(&mut form.files);
     if files.is_empty() {
         form.errors.push(("files", "Choose a file".to_owned()));
+    }
+    let reader = screening::reader().with_encoding(form.parse("encoding", "Encoding", str::parse));
+    if !form.errors.is_empty() {
         return page(console, &form, panel::not_searched(form.error_list()));
     }
     let mut reader = match form.layout.take().map(|file| screening::Layout::read(&file[..])) {
-        None => screening::reader(),
-        Some(Ok(layout)) => screening::reader().with_layout(layout),
+        None => reader,
+        Some(Ok(layout)) => reader.with_layout(layout),
         Some(Err(error)) => {
             form.errors.push(("layout", error.to_string()));
             return page(console, &form, panel::not_searched(form.error_list()));
@@ -150,6 +178,18 @@ fn verdict(screening: &Screening) -> Markup {
         }
         @if screening.outcome() == Outcome::NoHit {
             (candidates::no_hit("Every traveller was searched in full.", &Vec::from_iter(screening.not_asked())))
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_offered_encoding_exists() {
+        for (label, _) in ENCODINGS {
+            label.parse::<screening::Encoding>().unwrap();
         }
     }
 }

@@ -42,7 +42,7 @@ pub fn survey(table: &mut Table, options: &Options) -> Result<Vec<String>, Error
             names.join(", ")
         )));
     }
-    let mut survey = Survey { guessed: table.guessed_encoding(), ..Survey::default() };
+    let mut survey = Survey::default();
     let mut headers = Headers::new(options);
     table.read(
         |header| options.column(header).is_some(),
@@ -67,8 +67,6 @@ pub fn survey(table: &mut Table, options: &Options) -> Result<Vec<String>, Error
 #[derive(Default)]
 struct Survey {
     notes: Vec<String>,
-    /// The guessed encoding, until a note has shown one of its characters.
-    guessed: Option<&'static str>,
     has_header: bool,
     is_header_checked: bool,
     /// The rows above the first header of the current sheet.
@@ -137,13 +135,6 @@ impl Survey {
                 }
                 Meaning::Known(column) if DATES.contains(&column) => self.dates.add(&row.place, cell),
                 _ => {}
-            }
-            if let Some(encoding) = self.guessed.take_if(|_| !cell.text.is_ascii()) {
-                self.note(format!(
-                    "the file is not UTF-8, so it is read as {encoding}; if {} ({}) is wrong, pass --encoding",
-                    quoted(&cell.text),
-                    row.place
-                ));
             }
         }
         Ok(())

@@ -110,7 +110,7 @@ impl<'a> Values<'a> {
             return;
         }
         if text.contains(char::REPLACEMENT_CHARACTER) {
-            let message = format!("{} is not UTF-8, or lost a character earlier: type it again", quoted(text));
+            let message = format!("{} has lost a character in an earlier conversion: type it again", quoted(text));
             self.fault(column, fault::BAD_CHARACTER, message);
         } else if is_spreadsheet_error(text) {
             let message = format!("{} is a spreadsheet error, or a formula without a saved result", quoted(text));

@@ -31,12 +31,14 @@ pub use self::{
     unknown::{Unknown, UnknownKind},
 };
 use crate::{
-    Error, Input,
-    decode::{Content, content},
+    Encoding, Error, Input,
+    decode::{Content, Source, content},
+    encoding::decoded,
     error::quoted,
     json::Records,
     limits::HEAD_BYTES,
     signature,
+    table::Table,
 };
 
 const EXPECTED: &str = "expected the UK Sanctions List, the UN Consolidated List, INTERPOL notices, FollowTheMoney, \
@@ -110,6 +112,7 @@ fn visit_unknown(element: &element::Element, visit: Visit) -> Result<(), Error> 
 /// Reads one list from one or more files of the same format.
 pub struct Reader {
     today: CivilDate,
+    encoding: Option<Encoding>,
     summary: Summary,
     notices: interpol::Notices,
 }
@@ -117,7 +120,13 @@ pub struct Reader {
 impl Reader {
     /// `today` decides which dates of birth lie in the future.
     pub fn new(today: CivilDate) -> Self {
-        Self { today, summary: Summary::default(), notices: interpol::Notices::default() }
+        Self { today, encoding: None, summary: Summary::default(), notices: interpol::Notices::default() }
+    }
+
+    /// Sets the encoding of text without a byte order mark. The default is the one that XML declares, or else UTF-8.
+    #[must_use]
+    pub fn with_encoding(self, encoding: Option<Encoding>) -> Self {
+        Self { encoding, ..self }
     }
 
     /// Detects the format and passes each item to `visit`. A file in a format of `import` is returned unread.
@@ -130,49 +139,59 @@ impl Reader {
         file: impl Read + Send + 'static,
         mut visit: impl FnMut(Item) -> Result<(), Error>,
     ) -> Result<Option<Input>, Error> {
-        let mut content = content(file)?;
-        let head = match &mut content {
-            Content::Text { source, .. } => String::from_utf8_lossy(source.head(HEAD_BYTES)?).into_owned(),
-            Content::Zip(_) => String::new(),
-        };
+        match content(file)? {
+            Content::Zip(source) => self.read_table(Table::workbook(source.into_stream())?, &mut visit),
+            Content::Text(mut source) => {
+                let declared = xml::declared_encoding(source.head(HEAD_BYTES)?);
+                self.read_text(decoded(source, self.encoding, declared)?, &mut visit)
+            }
+        }
+    }
+
+    fn read_text(&mut self, mut source: Source, visit: Visit) -> Result<Option<Input>, Error> {
+        let head = String::from_utf8_lossy(source.head(HEAD_BYTES)?).into_owned();
         unsupported::refuse(&head)?;
         let has = |key: &str| head.split(&format!("\"{key}\"")).skip(1).any(|rest| rest.trim_start().starts_with(':'));
         let is_foreign_json = head.trim_start().starts_with(['{', '[']) && !has("core");
         let is_ftm = has("schema") && has("properties") || has("op") && has("entity");
-        let (format, date) = match content {
-            Content::Text { source, is_unicode } if head.trim_start().starts_with('<') => {
-                let mut xml = xml::Document::open(source.into_stream(), &head, is_unicode)?;
-                match xml.root.to_lowercase().as_str() {
-                    "designations" => (Format::UkSanctions, uk::read_xml(&mut xml, self.today, &mut visit)?),
-                    "consolidated_list" => (Format::UnConsolidated, un::read(&mut xml, self.today, &mut visit)?),
-                    "html" => return Err(signature::unsupported("an HTML page", "the download may have been refused")),
-                    _ => return Err(signature::unsupported(&format!("XML of {}", quoted(&xml.root)), EXPECTED)),
-                }
+        let (format, date) = if head.trim_start().starts_with('<') {
+            let mut xml = xml::Document::open(source.into_stream())?;
+            match xml.root.to_lowercase().as_str() {
+                "designations" => (Format::UkSanctions, uk::read_xml(&mut xml, self.today, visit)?),
+                "consolidated_list" => (Format::UnConsolidated, un::read(&mut xml, self.today, visit)?),
+                "html" => return Err(signature::unsupported("an HTML page", "the download may have been refused")),
+                _ => return Err(signature::unsupported(&format!("XML of {}", quoted(&xml.root)), EXPECTED)),
             }
-            Content::Text { source, .. } if is_foreign_json && is_ftm => {
-                ftm::read(source.into_stream(), self.today, &mut visit)?
-            }
-            Content::Text { source, .. } if is_foreign_json && (has("entity_id") || has("_embedded")) => {
-                self.notices.read(Records::new(source.into_stream()), self.today, &mut visit)?;
-                (Format::Interpol, None)
-            }
-            content => match Input::from_content(content)? {
-                Input::Table(mut table) => match uk::is_list(&mut table) {
-                    true => {
-                        self.summary.partial = self.summary.partial.take().or(table.doubt(uk::is_column)?);
-                        (Format::UkSanctions, uk::read_table(&mut table, self.today, &mut visit)?)
-                    }
-                    false => return Ok(Some(Input::Table(table))),
-                },
-                json @ Input::Json(_) => return Ok(Some(json)),
-            },
+        } else if is_foreign_json && is_ftm {
+            ftm::read(source.into_stream(), self.today, visit)?
+        } else if is_foreign_json && (has("entity_id") || has("_embedded")) {
+            self.notices.read(Records::new(source.into_stream()), self.today, visit)?;
+            (Format::Interpol, None)
+        } else {
+            return match Input::from_text(source)? {
+                Input::Table(table) => self.read_table(table, visit),
+                json @ Input::Json(_) => Ok(Some(json)),
+            };
         };
+        self.add_file(format, date).map(|()| None)
+    }
+
+    fn read_table(&mut self, mut table: Table, visit: Visit) -> Result<Option<Input>, Error> {
+        if !uk::is_list(&mut table) {
+            return Ok(Some(Input::Table(table)));
+        }
+        self.summary.partial = self.summary.partial.take().or(table.doubt(uk::is_column)?);
+        let date = uk::read_table(&mut table, self.today, visit)?;
+        self.add_file(Format::UkSanctions, date).map(|()| None)
+    }
+
+    fn add_file(&mut self, format: Format, date: Option<Timestamp>) -> Result<(), Error> {
         if let Some(earlier) = self.summary.format.replace(format).filter(|earlier| *earlier != format) {
             return Err(Error::Invalid(format!("its format is {format}, but an earlier file's is {earlier}")));
         }
         let dates = self.summary.date.into_iter().chain(date);
         self.summary.date = dates.min_by_key(|date| date.seconds);
-        Ok(None)
+        Ok(())
     }
 
     /// Passes on the items that had to wait for the last file.

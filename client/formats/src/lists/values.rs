@@ -18,7 +18,6 @@ pub(super) fn parse(record: &Record) -> Result<Value, String> {
     let values = || record.text.bytes().filter(|byte| b",[{".contains(byte)).count();
     let cause = match record.defect {
         Some(Defect::TooLong) => "the record is too long".to_owned(),
-        Some(Defect::NotUtf8 { .. }) => "the record is not UTF-8".to_owned(),
         None if values() > JSON_RECORD_VALUES_MAX => format!("the record has over {JSON_RECORD_VALUES_MAX} values"),
         None => match serde_json::from_str::<Value>(&record.text) {
             Ok(value) if value.is_object() => return Ok(value),

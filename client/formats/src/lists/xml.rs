@@ -11,7 +11,7 @@ use quick_xml::{
 use super::{Item, Unknown, Visit, element::Element, visit_unknown};
 use crate::{
     Error,
-    decode::{Stream, transcoded},
+    decode::Stream,
     error::quoted,
     limits::{LIST_BYTES_MAX, RECORD_BYTES_MAX, XML_DEPTH_MAX, XML_ENTRY_ELEMENTS_MAX},
     signature,
@@ -47,12 +47,8 @@ enum Token {
 }
 
 impl Document {
-    /// Reads up to the root's start tag. `head` is the start of the text, which may declare its encoding.
-    pub fn open(text: Stream, head: &str, is_unicode: bool) -> Result<Self, Error> {
-        let text: Stream = match declared_encoding(head).filter(|_| !is_unicode) {
-            Some(encoding) => Box::new(transcoded(text, encoding)),
-            None => text,
-        };
+    /// Reads up to the root's start tag.
+    pub fn open(text: Stream) -> Result<Self, Error> {
         let mut reader = quick_xml::Reader::from_reader(BufReader::new(text).take(RECORD_BYTES_MAX as u64));
         reader.config_mut().expand_empty_elements = true;
         let mut document =
@@ -75,6 +71,16 @@ impl Document {
         Error::Invalid(format!("the XML is truncated or corrupt at byte {at} ({cause}): get an intact copy"))
     }
 
+    /// An error of the decoders below the parser names its own cause and remedy.
+    fn unreadable(&self, error: quick_xml::Error) -> Error {
+        match error {
+            quick_xml::Error::Io(error) if error.get_ref().is_some_and(|it| it.is::<Error>()) => {
+                Error::Invalid(error.to_string())
+            }
+            error => self.damaged(error),
+        }
+    }
+
     fn token(&mut self) -> Result<Token, Error> {
         let mut buffer = std::mem::take(&mut self.buffer);
         buffer.clear();
@@ -82,7 +88,7 @@ impl Document {
         if self.reader.get_ref().limit() == 0 {
             return Err(Error::TooLarge(format!("an XML entry is larger than {} MiB", RECORD_BYTES_MAX >> 20)));
         }
-        let token = match event.map_err(|error| self.damaged(error))? {
+        let token = match event.map_err(|error| self.unreadable(error))? {
             Event::Start(tag) => {
                 let element = element(&tag);
                 self.open.push(element.name.clone());
@@ -166,7 +172,8 @@ impl Document {
 }
 
 /// A legacy encoding that the XML declaration names. Text that still claims UTF-16 has been converted to UTF-8.
-fn declared_encoding(head: &str) -> Option<&'static Encoding> {
+pub(super) fn declared_encoding(head: &[u8]) -> Option<&'static Encoding> {
+    let head = String::from_utf8_lossy(head);
     let (declaration, _) = head.trim_start().strip_prefix("<?xml")?.split_once("?>")?;
     let label = declaration.split_once("encoding")?.1.split(['"', '\'']).nth(1)?;
     Encoding::for_label(label.as_bytes()).filter(|encoding| encoding.output_encoding() != UTF_8)

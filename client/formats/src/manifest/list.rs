@@ -10,12 +10,11 @@ use crate::{
     error::quoted,
     field,
     limits::{NOTES_MAX, TRAVELLER_VALUES_MAX},
-    numbers, table,
+    numbers,
 };
 
-/// A [`Manifest`] names the texts that were not understood in warnings that start so.
+/// The PAXLST reader puts free text into warnings that start so. [`List::from`] takes it out.
 pub(super) const FREE_TEXT: &str = "free text: ";
-const UNRECOGNISED: &str = "in an unrecognised column: ";
 
 /// Further values of one traveller.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -92,35 +91,15 @@ pub struct List {
 
 impl From<Manifest> for List {
     fn from(mut manifest: Manifest) -> Self {
-        let take = |warnings: &mut Vec<String>, start: &str| {
-            Vec::from_iter(warnings.extract_if(.., |it| it.starts_with(start)).map(|it| it[start.len()..].to_owned()))
+        let take = |warnings: &mut Vec<String>| {
+            let texts = warnings.extract_if(.., |it| it.starts_with(FREE_TEXT));
+            Vec::from_iter(texts.map(|it| it[FREE_TEXT.len()..].to_owned()))
         };
-        let extras = manifest.travellers.iter_mut().map(|traveller| {
-            let [texts, unrecognised] = [FREE_TEXT, UNRECOGNISED].map(|start| take(&mut traveller.warnings, start));
-            Extras { texts, unrecognised, ..Extras::default() }
-        });
+        let extras = manifest.travellers.iter_mut();
+        let extras = extras.map(|traveller| Extras { texts: take(&mut traveller.warnings), ..Extras::default() });
         let extras = extras.enumerate().filter(|(_, extras)| *extras != Extras::default()).collect();
-        let texts = take(&mut manifest.warnings, FREE_TEXT).into_iter().collect();
+        let texts = take(&mut manifest.warnings).into_iter().collect();
         Self { manifest, extras, texts, ..Self::default() }
-    }
-}
-
-/// Each value that a manifest cannot hold becomes a problem.
-impl From<List> for Manifest {
-    fn from(List { mut manifest, extras, craft, texts, asides, starter_layout: _ }: List) -> Self {
-        let problem = |what: &str| format!("its {what} can only be searched by `screen_lists`");
-        for (index, extras) in extras {
-            let Some(traveller) = manifest.travellers.get_mut(index) else { continue };
-            if !extras.other_names.is_empty() || !extras.vehicles.is_empty() {
-                traveller.problem(problem("other names and vehicles"));
-            }
-            extras.guessed_document(traveller).into_iter().for_each(|it| traveller.problem(it));
-            traveller.warnings.extend(extras.texts.iter().map(|text| format!("{FREE_TEXT}{text}")));
-            traveller.warnings.extend(extras.unrecognised.iter().map(|text| format!("{UNRECOGNISED}{text}")));
-        }
-        manifest.warnings.extend(texts.union(&asides).map(|text| format!("{FREE_TEXT}{text}")));
-        manifest.problems.extend((!craft.is_empty()).then(|| problem("aircraft or ship")));
-        manifest
     }
 }
 
@@ -171,29 +150,6 @@ impl List {
             && self.manifest.problems.len() < NOTES_MAX
         {
             self.manifest.problems.push(format!("{place}: {doubt}"));
-        }
-    }
-
-    /// Marks each traveller with a searched value that another encoding would read differently.
-    pub(super) fn doubt_encoding(&mut self, encoding: &str) {
-        for (index, traveller) in self.manifest.travellers.iter_mut().enumerate() {
-            let extras = self
-                .extras
-                .get(&index)
-                .into_iter()
-                .flat_map(|it| it.other_names.iter().chain(&it.vehicles).chain(&it.texts).chain(&it.unrecognised));
-            let numbers = traveller.documents.iter().map(|document| &document.number);
-            if !traveller.name().is_ascii() || extras.chain(numbers).any(|text| !text.is_ascii()) {
-                traveller.problem(table::guessed(encoding));
-            }
-        }
-        if self
-            .craft
-            .iter()
-            .chain(self.texts.union(&self.asides))
-            .any(|text| text.contains(|it: char| !it.is_ascii() && it.is_alphabetic()))
-        {
-            self.manifest.problems.push(table::guessed(encoding));
         }
     }
 }

@@ -22,7 +22,6 @@ mod traveller;
 use std::io::{Cursor, Read};
 
 use alert_base::time::CivilDate;
-use encoding_rs::UTF_8;
 
 pub use self::{
     columns::Columns,
@@ -32,9 +31,9 @@ pub use self::{
 };
 pub use crate::lists::Document;
 use crate::{
-    Error, Layout,
+    Encoding, Error, Layout,
     decode::{Content, content},
-    encoding,
+    encoding::decoded,
     limits::{MANIFEST_BYTES_MAX, TRAVELLERS_MAX},
     signature,
     table::Table,
@@ -71,6 +70,7 @@ pub struct Reader {
     today: CivilDate,
     columns: Columns,
     layout: Option<Layout>,
+    encoding: Option<Encoding>,
     lists: Vec<List>,
     messages: Vec<paxlst::Message>,
 }
@@ -78,7 +78,14 @@ pub struct Reader {
 impl Reader {
     /// `today` decides the century of a two-digit year of birth.
     pub fn new(today: CivilDate) -> Self {
-        Self { today, columns: Columns::default(), layout: None, lists: Vec::new(), messages: Vec::new() }
+        Self {
+            today,
+            columns: Columns::default(),
+            layout: None,
+            encoding: None,
+            lists: Vec::new(),
+            messages: Vec::new(),
+        }
     }
 
     /// Renames or ignores columns in every table.
@@ -91,6 +98,12 @@ impl Reader {
     #[must_use]
     pub fn with_layout(self, layout: Layout) -> Self {
         Self { layout: Some(layout), ..self }
+    }
+
+    /// Sets the encoding of text without a byte order mark. The default is the one that EDIFACT declares, or else UTF-8.
+    #[must_use]
+    pub fn with_encoding(self, encoding: Option<Encoding>) -> Self {
+        Self { encoding, ..self }
     }
 
     /// Detects the format of a file and reads it. A file that cannot be read becomes a list with that problem.
@@ -109,36 +122,25 @@ impl Reader {
 
     /// Returns true if the file holds PAXLST messages, which are joined later.
     fn read_into(&mut self, list: &mut List, file: impl Read + Send + 'static) -> Result<bool, Error> {
-        let (source, is_unicode) = match content(file)? {
+        let mut source = match content(file)? {
             Content::Zip(source) => {
                 return self.read_table(Table::workbook(source.into_stream())?, list).map(|()| false);
             }
-            Content::Text { source, is_unicode } => (source, is_unicode),
+            Content::Text(source) => source,
         };
+        let declared = edifact::character_set(source.head(MANIFEST_BYTES_MAX)?);
         let mut bytes = Vec::new();
-        source.into_stream().take(MANIFEST_BYTES_MAX as u64 + 1).read_to_end(&mut bytes)?;
+        decoded(source, self.encoding, declared)?
+            .into_stream()
+            .take(MANIFEST_BYTES_MAX as u64 + 1)
+            .read_to_end(&mut bytes)?;
         if bytes.len() > MANIFEST_BYTES_MAX {
             return Err(Error::TooLarge(format!("the file is larger than {} MiB", MANIFEST_BYTES_MAX >> 20)));
         }
-        // In a mixture of encodings, the names with invalid bytes are reported as damaged.
-        let guessed = if is_unicode { None } else { encoding::guess(&bytes[..])? };
-        let declared = guessed.and_then(|_| edifact::character_set(&bytes));
-        let used = declared.or(guessed).unwrap_or(UTF_8);
-        let text = used.decode(&bytes).0;
-        // Senders also declare a character set that they do not use.
-        let is_guess = guessed.is_some_and(|guessed| declared.is_none() || guessed.decode(&bytes).0 != text);
-        let check_encoding = |list: &mut List| {
-            if is_guess {
-                list.doubt_encoding(used.name());
-            }
-        };
+        let text = String::from_utf8_lossy(&bytes);
         let messages = paxlst::read(&text, &list.manifest.files[0], self.today)?;
         if !messages.is_empty() {
-            for message in messages {
-                let mut list = List::from(message.manifest);
-                check_encoding(&mut list);
-                self.messages.push(paxlst::Message { manifest: list.into(), ..message });
-            }
+            self.messages.extend(messages);
             return Ok(true);
         }
         let result = if mrz::is_zones(&text) {
@@ -146,9 +148,8 @@ impl Reader {
         } else if text.trim().is_empty() {
             Err(Error::Invalid("the file is empty".to_owned()))
         } else {
-            self.read_table(Table::delimited(Box::new(Cursor::new(text.into_owned())), true)?, list)
+            self.read_table(Table::delimited(Box::new(Cursor::new(text.into_owned())))?, list)
         };
-        check_encoding(list);
         result.map(|()| false)
     }
 
@@ -165,11 +166,6 @@ impl Reader {
     /// One list for each flight or file.
     pub fn into_lists(self) -> Vec<List> {
         parts::join(self.messages).into_iter().chain(self.lists).collect()
-    }
-
-    /// As [`Reader::into_lists`], but other names and vehicles become problems, because a manifest cannot hold them.
-    pub fn finish(self) -> Vec<Manifest> {
-        self.into_lists().into_iter().map(Manifest::from).collect()
     }
 }
 

@@ -30,8 +30,8 @@ impl Traveller {
         others.iter().flat_map(both).collect()
     }
 
-    /// The names to search, each in its parts: as written, without a title, and with each of `other_names`. Nodes before
-    /// 0.4.0 do not find these readings themselves.
+    /// The names to search, each in its parts: as written, without a title, and with each of `other_names`. A live
+    /// source may not find these readings itself.
     pub fn name_readings(&self, other_names: &[String]) -> Vec<Vec<String>> {
         let written: Vec<_> = self.given.iter().chain([&self.surname]).cloned().collect();
         let mut readings = vec![written.clone()];

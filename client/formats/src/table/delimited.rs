@@ -1,16 +1,13 @@
-//! CSV with any separator, in Unicode or a legacy encoding.
+//! CSV with any separator.
 
 use std::io::{self, BufReader, Bytes, Read, Seek};
 
 use csv::{ByteRecord, ReaderBuilder};
-use encoding_rs::Encoding;
 use tempfile::SpooledTempFile;
 
 use super::{Cell, CellKind, Row};
 use crate::{
     Error, Place,
-    decode::transcoded,
-    encoding,
     limits::{COLUMNS_MAX, HEAD_BYTES, ROW_BYTES_MAX},
 };
 
@@ -20,7 +17,6 @@ const QUOTES: &[u8] = b"\"'";
 
 pub(super) struct Delimited {
     copy: SpooledTempFile,
-    pub guessed: Option<&'static Encoding>,
 }
 
 #[derive(Clone, Copy)]
@@ -30,17 +26,13 @@ struct Dialect {
 }
 
 impl Delimited {
-    pub fn new(mut copy: SpooledTempFile, is_unicode: bool) -> Result<Self, Error> {
-        let guessed = if is_unicode { None } else { encoding::guess(&mut copy)? };
-        Ok(Self { copy, guessed })
+    pub fn new(copy: SpooledTempFile) -> Self {
+        Self { copy }
     }
 
-    fn text(&mut self) -> io::Result<Box<dyn Read + '_>> {
+    fn text(&mut self) -> io::Result<&mut SpooledTempFile> {
         self.copy.rewind()?;
-        Ok(match self.guessed {
-            Some(encoding) => Box::new(transcoded(&mut self.copy, encoding)),
-            None => Box::new(&mut self.copy),
-        })
+        Ok(&mut self.copy)
     }
 
     pub fn rows(

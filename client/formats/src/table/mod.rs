@@ -50,7 +50,7 @@ pub struct Row {
 pub struct Cell {
     /// Counted from 0.
     pub column: usize,
-    /// The value, trimmed. Bytes that are invalid in the file's encoding are U+FFFD.
+    /// The value, trimmed.
     pub text: String,
     /// How the value is stored.
     pub kind: CellKind,
@@ -115,10 +115,6 @@ impl Row {
 
 pub(crate) const HIDDEN_ROWS: &str = "a quoted cell seems to contain other rows: check that its quote is closed";
 
-pub(crate) fn guessed(encoding: &str) -> String {
-    format!("the file's encoding was guessed as {encoding}: save it as UTF-8, or pass --encoding")
-}
-
 /// The letters of a column, as a spreadsheet shows them: "A" for 0, "AA" for 26.
 pub fn column_letters(column: usize) -> String {
     let before = if column < 26 { String::new() } else { column_letters(column / 26 - 1) };
@@ -126,9 +122,9 @@ pub fn column_letters(column: usize) -> String {
 }
 
 impl Table {
-    pub(crate) fn delimited(text: Stream, is_unicode: bool) -> Result<Self, Error> {
+    pub(crate) fn delimited(text: Stream) -> Result<Self, Error> {
         let copy = copy(text, TABLE_BYTES_MAX, "CSV file")?;
-        Ok(Self(Format::Delimited(Delimited::new(copy, is_unicode)?), Layout::default()))
+        Ok(Self(Format::Delimited(Delimited::new(copy)), Layout::default()))
     }
 
     pub(crate) fn workbook(zip: Stream) -> Result<Self, Error> {
@@ -157,20 +153,7 @@ impl Table {
         }
     }
 
-    /// True for CSV that is not Unicode, and is read as Windows-1252.
-    pub fn is_windows_1252(&self) -> bool {
-        self.guessed_encoding() == Some(encoding_rs::WINDOWS_1252.name())
-    }
-
-    /// The encoding that was guessed for CSV that is not Unicode.
-    pub fn guessed_encoding(&self) -> Option<&'static str> {
-        match &self.0 {
-            Format::Delimited(delimited) => delimited.guessed.map(encoding_rs::Encoding::name),
-            Format::Workbook(_) => None,
-        }
-    }
-
-    /// Why records may be missing or garbled although the table can be read. `is_column` is as for [`Table::read`].
+    /// Why records may be missing although the table can be read. `is_column` is as for [`Table::read`].
     ///
     /// # Errors
     /// As [`Table::read`].
@@ -183,7 +166,7 @@ impl Table {
             }
             Ok::<_, Error>(())
         })?;
-        Ok(doubt.or(self.guessed_encoding().map(guessed)))
+        Ok(doubt)
     }
 
     /// Up to `count` rows from the top, to detect a layout. Damage ends them early; a full read reports it.

@@ -60,9 +60,13 @@ proptest! {
     }
 
     #[test]
-    fn a_damaged_line_costs_no_other_line(damage in damage()) {
+    fn a_damaged_line_of_text_costs_no_other_line(damage in damage()) {
         let line = damaged(LINE.into(), &damage);
         let file = [LINE.as_bytes(), &line, LINE.as_bytes(), LINE.as_bytes()].join(&b'\n');
+        if str::from_utf8(&line).is_err() || line.contains(&0) {
+            prop_assert!(records(file).unwrap_err().to_string().contains("--encoding"));
+            return Ok(());
+        }
         let intact = records(file).unwrap().iter().filter(|record| record.text == LINE).count();
         prop_assert!(intact >= 3, "{intact} lines are left around {}", String::from_utf8_lossy(&line));
     }

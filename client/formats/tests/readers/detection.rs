@@ -1,4 +1,4 @@
-//! Formats and encodings are detected from the content.
+//! Formats are detected from the content.
 
 use std::io::{self, Cursor, Read};
 
@@ -12,7 +12,7 @@ fn every_encoding_and_gzip_give_the_same_records() {
     for file in encodings(json) {
         let texts: Vec<_> = records(file.clone()).unwrap().into_iter().map(|record| record.text).collect();
         assert_eq!(texts, json.lines().collect::<Vec<_>>());
-        assert_eq!(read_text(Cursor::new(file), 100).unwrap(), json);
+        assert_eq!(read_text(Cursor::new(file), None, 100).unwrap(), json);
     }
     for file in encodings(PERSONS) {
         let read = Rows::of(file);
@@ -62,13 +62,13 @@ fn a_json_record_is_returned_without_waiting_for_the_next() {
             panic!("a pipe would block here")
         }
     }
-    let Ok(Input::Json(mut records)) = Input::open(b"{\"first\":1}\n".chain(Unread)) else { panic!("not JSON") };
+    let Ok(Input::Json(mut records)) = Input::open(b"{\"first\":1}\n".chain(Unread), None) else { panic!("not JSON") };
     assert_eq!(records.next().unwrap().unwrap().text, "{\"first\":1}");
 }
 
 #[test]
 fn a_single_document_is_refused_if_it_is_endless_empty_or_not_utf8() {
-    let refusal = |reader: Box<dyn Read + Send>| read_text(reader, 1 << 20).unwrap_err().to_string();
+    let refusal = |reader: Box<dyn Read + Send>| read_text(reader, None, 1 << 20).unwrap_err().to_string();
     assert_has(&refusal(Box::new(io::repeat(b' '))), "limit of 1 MiB");
     assert_has(&refusal(Box::new(Cursor::new(gzip(&vec![b'x'; 2 << 20])))), "limit of 1 MiB");
     assert_has(&refusal(Box::new(&b" \n"[..])), "empty");

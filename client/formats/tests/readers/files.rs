@@ -17,7 +17,7 @@ pub const PERSONS: &str = "Reference,Surname,Forenames,Date of birth,Sex,Categor
                            R/2,Lindqvist,Åsa,23/11/1975,F,locate\n";
 
 pub fn open(bytes: impl Into<Vec<u8>>) -> Result<Input, Error> {
-    Input::open(Cursor::new(bytes.into()))
+    Input::open(Cursor::new(bytes.into()), None)
 }
 
 pub fn records(bytes: impl Into<Vec<u8>>) -> Result<Vec<Record>, Error> {
@@ -85,14 +85,15 @@ pub fn gzip(bytes: &[u8]) -> Vec<u8> {
     encoder.finish().unwrap()
 }
 
-/// The text in each Unicode encoding and wrapping.
+/// The text in each wrapping, and each encoding that needs no option.
 pub fn encodings(text: &str) -> Vec<Vec<u8>> {
-    let mut files = Vec::new();
-    for text in [text.to_owned(), format!("\u{feff}{text}")] {
-        files.push(text.encode_utf16().flat_map(u16::to_le_bytes).collect());
-        files.push(text.encode_utf16().flat_map(u16::to_be_bytes).collect());
-        files.push(text.into_bytes());
-    }
+    let marked = format!("\u{feff}{text}");
+    let files = vec![
+        marked.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        marked.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+        marked.into_bytes(),
+        text.as_bytes().to_vec(),
+    ];
     let packed: Vec<_> = files.iter().map(|file| gzip(file)).collect();
     let (start, end) = text.as_bytes().split_at(text.len() / 2);
     [files, packed, vec![[gzip(start), gzip(end)].concat(), gzip(&gzip(text.as_bytes()))]].concat()

@@ -75,10 +75,10 @@ fn a_truncated_array_is_an_error() {
 }
 
 #[test]
-fn a_record_that_is_too_long_or_not_utf8_is_marked() {
+fn a_record_that_is_too_long_is_marked() {
     let long = format!("{{\"a\":\"{}\"}}\n", "x".repeat(RECORD_BYTES_MAX));
-    let read = records([long.as_bytes(), b"{\n\"a\":\"Zo\xeb\"\n}\n", TWO.as_bytes()].concat()).unwrap();
+    let read = records(long + TWO).unwrap();
     let defects: Vec<_> = read.iter().map(|record| record.defect).collect();
-    assert_eq!(defects, [Some(Defect::TooLong), Some(Defect::NotUtf8 { line: 3 }), None]);
+    assert_eq!(defects, [Some(Defect::TooLong), None]);
     assert!(read[0].text.len() < 2000);
 }

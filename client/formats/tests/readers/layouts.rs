@@ -22,7 +22,7 @@ fn example(index: usize) -> &'static str {
 /// The reference and the document number of each row.
 fn import(layout: &str, file: impl Into<Vec<u8>>) -> Result<Vec<[String; 2]>, Error> {
     let layout: Layout = layout.parse()?;
-    let Input::Table(mut table) = Input::open(Cursor::new(file.into()))? else { panic!("not a table") };
+    let Input::Table(mut table) = Input::open(Cursor::new(file.into()), None)? else { panic!("not a table") };
     let (options, mut rows) =
         (alerts::Options { defaults: layout.defaults(), ..alerts::Options::new(TODAY) }, Vec::new());
     table.set_layout(layout);

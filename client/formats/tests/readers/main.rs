@@ -3,6 +3,7 @@
 mod alerts;
 mod damage;
 mod detection;
+mod encodings;
 mod files;
 mod headers;
 mod json;

@@ -11,6 +11,7 @@ use crate::{
     damage::{damage, damaged},
     files::{assert_has, sheet, workbook},
     lists::{TODAY, compact, expected, sample},
+    planted,
 };
 
 const TABLE: &str = "Flight ZZ417\nLast name;First name;DOB;Passport no;Visa number;Seat;Meal\n\
@@ -21,7 +22,7 @@ const ZONES: &str = "P<SWEVOSKRELLIN<<ODMAR<TEVIL<<<<<<<<<<<<<<<<\nZX00005520SWE
 fn read_all(files: impl IntoIterator<Item = Vec<u8>>) -> Vec<Manifest> {
     let mut reader = Reader::new(TODAY);
     files.into_iter().for_each(|file| reader.read("file", Cursor::new(file)));
-    reader.finish()
+    reader.into_lists().into_iter().map(|list| list.manifest).collect()
 }
 
 fn read(file: impl Into<Vec<u8>>) -> Manifest {
@@ -121,21 +122,22 @@ fn another_sheet_or_document_column_is_searched_or_a_problem() {
     let first = || ("One", sheet(&["Operator|Invented Air", "Surname|Forenames", "Voskrellin|Odmar"]));
     assert!(is_whole(&read(workbook(&[first(), ("Two", sheet(&[]))]))));
     for row in ["Thawzelin|Anwe", "Anwe Thawzelin", "Thawzelin|Anwe|Flight ZZ417"] {
-        let list = read(workbook(&[first(), ("Two", sheet(&[row]))]));
-        assert_eq!(list.travellers.len(), 1);
-        let searched = crate::planted::searched(&[list.into()]);
+        let lists = planted::read(workbook(&[first(), ("Two", sheet(&[row]))]));
+        assert_eq!(lists[0].manifest.travellers.len(), 1);
+        let searched = planted::searched(&lists);
         assert!(searched.iter().any(|it| it == "THAWZELINANWE" || it == "ANWETHAWZELIN"), "{row}");
     }
-    let with = |column: &str| read(format!("Surname,Forenames,{column}\nVoskrellin,Odmar,ZX0000552\n"));
+    let with = |column: &str| planted::read(format!("Surname,Forenames,{column}\nVoskrellin,Odmar,ZX0000552\n"));
     for column in ["Document ID", "Passport ID", "ID", "National ID"] {
-        let list = with(column);
+        let list = with(column).remove(0).manifest;
         assert!(is_whole(&list), "{list:?}");
         assert_eq!(list.travellers[0].documents[0].number, "ZX0000552", "{column}");
     }
     for column in ["Passport details", "Travel doc"] {
-        assert_has(&with(column).travellers[0].problems[0], "is not recognised");
+        let list = with(column).remove(0);
+        assert_has(&list.extras[&0].guessed_document(&list.manifest.travellers[0]).unwrap(), "is not recognised");
     }
-    assert!(crate::planted::searched(&[with("Passport valid").into()]).contains(&"ZX0000552".to_owned()));
+    assert!(planted::searched(&with("Passport valid")).contains(&"ZX0000552".to_owned()));
     let list = read("Surname,Forenames,Passport valid\nVoskrellin,Odmar,01/02/2030\n");
     assert!(is_whole(&list) && list.travellers[0].documents.is_empty(), "{list:?}");
 }

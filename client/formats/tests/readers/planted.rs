@@ -3,7 +3,7 @@
 use std::io::{Cursor, Read};
 
 use alert_formats::{
-    Encoding, lists,
+    lists,
     manifest::{Columns, Guess, List, Manifest, Reader},
 };
 use proptest::{prelude::*, sample::Index, test_runner::RngSeed};
@@ -21,10 +21,10 @@ const ROWS: [&str; 5] = [
     "Vantrey|Pim|30/10/2011|AB7654321|9 Mill End",
     "Harnwick|Edda|15/12/1966|AB1122334|9 Mill End",
 ];
-const PAXLST: &str = "UNB+UNOA:4+ZZ+UK+260804:0800+1'\nUNH+1+PAXLST:D:05B:UN:IATA'\nBGM+745'\nNAD+FL+++ORLEND:MAUD'\n\
+pub const PAXLST: &str = "UNB+UNOA:4+ZZ+UK+260804:0800+1'\nUNH+1+PAXLST:D:05B:UN:IATA'\nBGM+745'\nNAD+FL+++ORLEND:MAUD'\n\
     DTM+329:510822'\nDOC+P+AB1234567'\nNAD+FL+++ЩУРОВИН:ГЛЕБ'\nDTM+329:710615'\nNAT+2+FRA'\nDOC+P+ZX4410927'\n\
     CNT+42:2'\nUNT+11+1'\nUNZ+1+1'";
-const ZONES: &str = "P<SWEORLEND<<MAUD<<<<<<<<<<<<<<<<<<<<<<<<<<<\nAB12345670SWE5108220F3103080<<<<<<<<<<<<<<00\n\
+pub const ZONES: &str = "P<SWEORLEND<<MAUD<<<<<<<<<<<<<<<<<<<<<<<<<<<\nAB12345670SWE5108220F3103080<<<<<<<<<<<<<<00\n\
     P<FRASHCHUROVIN<<GLEB<<<<<<<<<<<<<<<<<<<<<<<\nZX44109270FRA7106150M3103080<<<<<<<<<<<<<<00";
 
 fn read_with(columns: Columns, file: impl Read + Send + 'static) -> Vec<List> {
@@ -122,8 +122,6 @@ fn a_value_is_searched_under_any_label_and_among_any_words() {
                 [format!("Name,{label}\nMaud Orlend,{text}"), format!("{label}:,{text}\nName,Sex\nMaud Orlend,F")]
             {
                 assert_searches(&file, key);
-                let again = List::from(Manifest::from(read(file).remove(0)));
-                assert!(searched(&[again]).contains(&key.to_owned()), "a manifest keeps {text}");
             }
         }
     }
@@ -133,12 +131,6 @@ fn a_value_is_searched_under_any_label_and_among_any_words() {
     assert_searches("Name,Zwq\nMaud Orlend,edda.harnwick83@example.org", "EDDAHARNWICK");
     assert_searches("Name,Zwq\nMaud Orlend,A1 XQ", "A1XQ");
     assert!(is_doubted(&read("Surname,Etunimi\nOrlend,Maud")));
-}
-
-#[test]
-fn a_manifest_without_room_for_a_value_is_not_clear() {
-    let list = read("Name,Alias\nMaud Orlend,Edda Harnwick").remove(0);
-    assert_has(&Manifest::from(list).travellers[0].problems[0], "screen_lists");
 }
 
 #[test]
@@ -207,21 +199,15 @@ fn the_other_sheets_of_a_report_are_searched_too() {
 }
 
 #[test]
-fn the_user_settles_columns_and_the_encoding() {
+fn the_user_settles_columns() {
     let text = "Nom,PPT,Agent\nГлеб Щуровин,ZX4410927,Edda\n";
-    let file = || Cursor::new(encoding_rs::WINDOWS_1251.encode(text).0.into_owned());
     let mut columns = Columns::default();
     columns.rename("Nom", "Full name").unwrap();
     columns.rename("column B", "Passport number").unwrap();
     columns.ignore("agent");
-    assert_has(&read_with(columns.clone(), file())[0].manifest.travellers[0].problems[0], "--encoding");
-    for file in [file(), Cursor::new(text.into())] {
-        let lists = read_with(columns.clone(), "cp1251".parse::<Encoding>().unwrap().decode(file).unwrap());
-        assert!(!is_doubted(&lists));
-        assert_eq!(searched(&lists)[..2], ["ГЛЕБЩУРОВИН", NUMBER]);
-    }
-    let declared = read(encoding_rs::ISO_8859_5.encode(&PAXLST.replace("UNOA", "UNOE")).0);
-    assert!(searched(&declared).contains(&"ГЛЕБЩУРОВИН".to_owned()));
+    let lists = read_with(columns, text.as_bytes());
+    assert!(!is_doubted(&lists));
+    assert_eq!(searched(&lists)[..2], ["ГЛЕБЩУРОВИН", NUMBER]);
 }
 
 #[test]

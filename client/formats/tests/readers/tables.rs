@@ -2,7 +2,7 @@
 
 use alert_formats::{
     alerts::{Column, Options},
-    limits::{HEAD_BYTES, ROW_BYTES_MAX},
+    limits::ROW_BYTES_MAX,
 };
 
 use crate::files::{PERSONS, Rows, assert_has, options};
@@ -36,25 +36,6 @@ fn every_layout_gives_the_same_alerts() {
         assert_eq!(read.places(), [format!("line {first_line}"), format!("line {}", first_line + 1)], "{file}");
         assert_eq!((read.notes.len(), read.faults(0), read.faults(1)), (0, String::new(), String::new()), "{file}");
     }
-}
-
-#[test]
-fn windows_1252_is_read_with_a_warning_wherever_its_first_letter_is() {
-    for padding in [0, 2 * HEAD_BYTES] {
-        let text = PERSONS.replace("R/2", &format!("{}R/2", "\n".repeat(padding)));
-        let read = Rows::of(text.chars().map(|letter| letter as u8).collect::<Vec<_>>());
-        assert_eq!(read.alerts(), Rows::of(PERSONS).alerts());
-        assert_has(&read.notes[0], &format!("windows-1252; if 'Åsa' (line {})", padding + 3));
-    }
-}
-
-#[test]
-fn utf8_is_never_taken_for_windows_1252() {
-    let split = PERSONS.replace("R/2", &format!("{}R/2", "\n".repeat(HEAD_BYTES - 1 - PERSONS.find('Å').unwrap())));
-    assert_eq!(Rows::of(split).alerts(), Rows::of(PERSONS).alerts());
-    let mixed = Rows::of([PERSONS.as_bytes(), b"R/3,Marsh,Zo\xeb,1990,F,locate\n"].concat());
-    assert_eq!(mixed.rows[1].1.alert, Rows::of(PERSONS).rows[1].1.alert);
-    assert_has(&mixed.faults(2), "error Forenames: 'Zo\u{fffd}' is not UTF-8");
 }
 
 #[test]

@@ -196,9 +196,8 @@ async fn a_corrected_rejects_file_is_imported() {
 
     let latin1: Vec<u8> = person("3", 0, "Zoë").chars().map(|letter| letter as u8).collect();
     fs::write(desk.path("in"), latin1).unwrap();
-    desk.run(&["import", "in"]).await.expect(5, &["rejected: line 1: not UTF-8"]);
-    desk.import(&desk.rejects(), &[]).await.expect(5, &["rejected: line 1: contains U+FFFD"]);
-    desk.import(&desk.rejects().replace('\u{fffd}', "ë"), &[]).await.expect(0, &[]);
+    desk.run(&["import", "in"]).await.expect(5, &["in: line 1 is not UTF-8", "--encoding"]);
+    desk.run(&["import", "in", "--encoding", "windows-1252"]).await.expect(0, &[]);
 
     // As release 0.1.0 wrote it: keys in alphabetical order.
     let as_alert = format!(r#"{{"alert":{},"faults":[{{"code":"REQUIRED"}}],"line":7}}"#, person("4", 0, "Elm"));
@@ -241,7 +240,7 @@ async fn an_unusable_file_gets_one_line_and_an_empty_one_a_warning() {
 #[tokio::test]
 async fn a_table_is_read_from_standard_input() {
     let desk = Desk::new().await;
-    let mut command = desk.command(&["import", "-", "--set", "Category=locate"]);
+    let mut command = desk.command(&["import", "-", "--encoding", "utf-16le", "--set", "Category=locate"]);
     let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     let utf16: Vec<u8> = PERSONS.replace("/87", "/1987").encode_utf16().flat_map(u16::to_le_bytes).collect();
     child.stdin.take().unwrap().write_all(&utf16).await.unwrap();
@@ -250,11 +249,30 @@ async fn a_table_is_read_from_standard_input() {
 }
 
 #[tokio::test]
+async fn every_command_that_reads_text_names_and_takes_the_encoding() {
+    let desk = Desk::new().await;
+    let utf16: Vec<u8> = person("1", 0, "Zoë").encode_utf16().flat_map(u16::to_le_bytes).collect();
+    fs::write(desk.path("in"), utf16).unwrap();
+    for command in ["put", "import", "screen", "duplicates", "agreement put", "rules put", "exchange put"] {
+        let arguments: Vec<_> = command.split(' ').chain(["in"]).collect();
+        let refused = desk.run(&arguments).await;
+        let said = refused.data + &refused.talk;
+        assert!(refused.code != 0 && said.contains("line 1 has a NUL character"), "{command}: {said}");
+    }
+    assert_eq!(desk.stored(), []);
+    desk.run(&["put", "in", "--encoding", "utf-16le"]).await.expect(0, &[]);
+    assert_eq!(desk.surnames(), ["Zoë"]);
+}
+
+#[tokio::test]
 async fn every_command_refuses_an_oversized_file() {
     let desk = Desk::new().await;
-    for command in ["put", "duplicates", "agreement put", "rules put", "attachment put an-alert", "audit verify"] {
-        let arguments: Vec<_> = command.split(' ').chain(["/dev/zero"]).collect();
-        desk.run(&arguments).await.expect(2, &["/dev/zero: the file is larger than the limit"]);
+    desk.write("large", &" ".repeat(17 << 20));
+    let texts = ["put", "duplicates", "agreement put", "rules put"].map(|command| (command, "large"));
+    let others = ["attachment put an-alert", "audit verify"].map(|command| (command, "/dev/zero"));
+    for (command, file) in texts.into_iter().chain(others) {
+        let arguments: Vec<_> = command.split(' ').chain([file]).collect();
+        desk.run(&arguments).await.expect(2, &[&format!("{file}: the file is larger than the limit")]);
     }
     desk.run(&["--config", "/dev/zero", "status"]).await.expect(2, &["found a device"]);
     let entries = json::to_string(&pb::Alert {
