@@ -5,8 +5,6 @@ use std::{collections::HashMap, time::Duration};
 use alert_client::{AlertClient, Error, pb, present};
 use tokio::time::{Instant, sleep};
 
-use crate::command::exchange::if_supported;
-
 const IDS_PER_CALL: usize = 1000;
 /// How long a new report or message waits for its delivery before it is shown as waiting.
 const WAIT: Duration = Duration::from_secs(2);
@@ -24,7 +22,7 @@ impl Deliveries {
         let ids: Vec<_> = ids.filter(|id| client.defaults().agreement_id.is_empty() && !id.contains(':')).collect();
         for ids in ids.chunks(IDS_PER_CALL) {
             let request = pb::GetHitDeliveriesRequest { hit_ids: ids.into(), ..Default::default() };
-            let found = if_supported(client.hit_deliveries(request).await)?.deliveries;
+            let found = client.hit_deliveries(request).await?.deliveries;
             all.extend(found.into_iter().map(|delivery| (delivery.hit_id.clone(), delivery)));
         }
         Ok(Self(all))

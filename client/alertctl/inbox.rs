@@ -2,27 +2,13 @@
 
 use std::collections::HashSet;
 
-use alert_client::{AlertClient, Error, pb, present, tonic::Code};
-
-use crate::command::exchange::if_supported;
+use alert_client::{AlertClient, Error, pb, present};
 
 const IDS_PER_CALL: usize = 100;
 
-/// The hits that wait for either side, most urgent first. A node before 0.4.0 gives the unanswered ones by deadline.
+/// The hits that wait for either side, most urgent first.
 pub async fn waiting(client: &AlertClient, limit: usize) -> Result<pb::Inbox, Error> {
-    match client.inbox(pb::GetInboxRequest { limit: limit as u32, ..Default::default() }).await {
-        Err(error) if error.grpc == Code::Unimplemented => {
-            let request = pb::ListHitsRequest { unanswered_only: true, ..Default::default() };
-            let mut all = client.collect_pages(request, limit).await?;
-            all.hits.sort_by_key(|hit| hit.answer_due_at.map(|due| due.seconds));
-            Ok(pb::Inbox {
-                answer: all.answer,
-                entries: all.hits.iter().map(plain).collect(),
-                is_truncated: !all.next_page_token.is_empty(),
-            })
-        }
-        result => result,
-    }
+    client.inbox(pb::GetInboxRequest { limit: limit as u32, ..Default::default() }).await
 }
 
 /// Appends an entry for each of `hits` that `entries` lacks, in their order.
@@ -31,7 +17,7 @@ pub async fn append(client: &AlertClient, entries: &mut Vec<pb::InboxEntry>, hit
     for hits in Vec::from_iter(hits.iter().filter(|hit| !known.contains(&hit.id))).chunks(IDS_PER_CALL) {
         let request =
             pb::GetInboxRequest { hit_ids: hits.iter().map(|hit| hit.id.clone()).collect(), ..Default::default() };
-        let found = if_supported(client.inbox(request).await)?.entries;
+        let found = client.inbox(request).await?.entries;
         let find = |id| found.iter().find(|entry| entry.hit.as_ref().is_some_and(|it| it.id == id)).cloned();
         entries.extend(hits.iter().map(|hit| find(hit.id.as_str()).unwrap_or_else(|| plain(hit))));
     }

@@ -56,10 +56,9 @@ impl App {
         observation::names(self.client.topology_view().topology().map_or(&[], |it| &it.nodes)).in_text(text)
     }
 
-    /// The cluster's country. A cluster from before 0.3.0 is the United Kingdom's.
+    /// The cluster's country.
     async fn home(&self) -> Result<String, Failure> {
-        let response = command::exchange::if_supported(self.client.exchange(Default::default()).await)?;
-        Ok(response.home.map_or("GB".to_owned(), |home| home.code))
+        Ok(self.client.exchange(Default::default()).await?.home.unwrap_or_default().code)
     }
 }
 

@@ -15,7 +15,7 @@ use parking_lot::Mutex;
 
 use crate::{
     App,
-    command::{exchange::if_supported, open_hits},
+    command::open_hits,
     exit::{Exit, Failure},
     limits::CHECK_CALLS_IN_FLIGHT,
     output::{facts, say},
@@ -57,35 +57,31 @@ impl Total {
         }
     }
 
-    /// Previews writes, and returns their outcomes. A node before 0.4.0 gives none.
+    /// Previews writes, and returns their outcomes.
     pub async fn ask(
         &self,
         client: &AlertClient,
         request: pb::PreviewAlertsRequest,
     ) -> Result<Vec<pb::ImportOutcome>, Error> {
-        let response = if_supported(client.preview_alerts(request).await)?;
+        let response = client.preview_alerts(request).await?;
         self.add(response.preview);
         let warnings = response.outcomes.iter().flat_map(|it| &it.faults).filter(|it| it.code == fault::OPEN_HITS);
         self.with_open_hits.fetch_add(warnings.count(), Ordering::Relaxed);
         Ok(response.outcomes)
     }
 
-    /// Previews import lines, and returns their outcomes in any order. It falls back to [`validate`].
+    /// Previews import lines, and returns their outcomes in any order. An oversized record is only validated.
     pub async fn import(
         &self,
         client: &AlertClient,
         mut lines: Vec<pb::ImportLine>,
     ) -> Result<Vec<pb::ImportOutcome>, Error> {
         // Several oversized records would exceed the limit of one message.
-        let mut singles = Vec::from_iter(
+        let oversized = Vec::from_iter(
             lines.extract_if(.., |it| it.alert.as_ref().is_some_and(|it| it.encoded_len() > RECORD_BYTES_MAX)),
         );
-        let mut found =
-            self.ask(client, pb::PreviewAlertsRequest { lines: lines.clone(), ..Default::default() }).await?;
-        if found.is_empty() {
-            singles.append(&mut lines);
-        }
-        found.extend(validate(client, singles).await?);
+        let mut found = self.ask(client, pb::PreviewAlertsRequest { lines, ..Default::default() }).await?;
+        found.extend(validate(client, oversized).await?);
         Ok(found)
     }
 
@@ -148,10 +144,7 @@ pub fn text(preview: &pb::Preview) -> String {
 
 /// For a dry run.
 pub fn show(preview: Option<pb::Preview>) {
-    say(preview.as_ref().map_or(
-        "warning: there is no preview: it needs a readable record, and a node of release 0.4.0 or later".into(),
-        text,
-    ));
+    say(preview.as_ref().map_or("warning: there is no preview: it needs a readable record".into(), text));
 }
 
 impl App {
@@ -237,8 +230,7 @@ impl App {
             say(format!("{consequences}\nDry run: nothing was changed.").trim_start());
             return Ok(Some(Exit::Ok));
         }
-        let preview =
-            if self.is_attended() { if_supported(response)?.preview } else { response.unwrap_or_default().preview };
+        let preview = if self.is_attended() { response?.preview } else { response.unwrap_or_default().preview };
         if consequences.is_empty() {
             return self.ask_if_large(&preview.unwrap_or_default()).map(|()| None);
         }

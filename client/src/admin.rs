@@ -68,8 +68,7 @@ impl Admin {
     /// Returns one node's build and feature versions.
     ///
     /// # Errors
-    /// [`Error`] if the call was rejected or got no response. A release before 0.3.0 returns the gRPC code
-    /// `Unimplemented`.
+    /// [`Error`] if the call was rejected or got no response.
     pub async fn versions(&self) -> Result<pb::Versions, Error> {
         self.client.call(pb::GetVersionsRequest::default()).await
     }
@@ -85,7 +84,7 @@ impl Admin {
     /// Returns a member's shared settings, and its recent callers if asked.
     ///
     /// # Errors
-    /// As [`Admin::versions_of`]. Releases before 0.4.0 return UNIMPLEMENTED.
+    /// As [`Admin::versions_of`].
     pub async fn access_of(&self, member: &pb::TopologyNode, with_callers: bool) -> Result<pb::AccessReport, Error> {
         self.ask_member(member, pb::AccessReportRequest { context: None, with_callers }, |it| it.node_id).await
     }
@@ -93,7 +92,7 @@ impl Admin {
     /// Returns one node's newest events, its links and its warnings.
     ///
     /// # Errors
-    /// [`Error`] if the call was rejected or got no response. Releases before 0.5.0 return UNIMPLEMENTED.
+    /// [`Error`] if the call was rejected or got no response.
     pub async fn observation(&self, request: pb::ObservationRequest) -> Result<pb::Observation, Error> {
         self.client.call(request).await
     }
@@ -101,7 +100,7 @@ impl Admin {
     /// Returns a member's newest events, its links and its warnings.
     ///
     /// # Errors
-    /// As [`Admin::versions_of`]. Releases before 0.5.0 return UNIMPLEMENTED.
+    /// As [`Admin::versions_of`].
     pub async fn observation_of(
         &self,
         member: &pb::TopologyNode,
@@ -146,28 +145,15 @@ impl Admin {
     /// Says whether a quorum of ready voters remains without this node. With 0, it asks about the node that answers.
     ///
     /// # Errors
-    /// The node is not a member, there is no quorum, or only nodes of a release before 0.4.0 answer.
+    /// The node is not a member, or there is no quorum.
     pub async fn may_stop(&self, node_id: u64) -> Result<pb::MayStopResponse, Error> {
-        let request = || pb::MayStopRequest { node_id, context: None };
-        let result = self.client.call(request()).await;
-        let is_too_old = result.as_ref().is_err_and(|error| error.grpc == tonic::Code::Unimplemented);
-        if is_too_old && self.client.defaults().only_node.is_none() {
-            let nodes = self.client.routing().known_nodes().into_iter();
-            let mut asked: FuturesUnordered<_> =
-                nodes.map(|node| async move { self.client.at_node(node.address()).call(request()).await }).collect();
-            while let Some(answer) = asked.next().await {
-                if answer.is_ok() {
-                    return answer;
-                }
-            }
-        }
-        result
+        self.client.call(pb::MayStopRequest { node_id, context: None }).await
     }
 
     /// Says whether a quorum of ready voters remains without all members of `sites`, and without `node_ids`.
     ///
     /// # Errors
-    /// A site or a node is unknown, or there is no quorum. Releases before 0.5.0 return UNIMPLEMENTED.
+    /// A site or a node is unknown, or there is no quorum.
     pub async fn may_stop_together(
         &self,
         sites: &[String],

@@ -4,7 +4,10 @@ use std::{
     future::Future,
     io,
     pin::Pin,
-    sync::Arc,
+    sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering},
+    },
     task::{Context, Poll},
     time::Duration,
 };
@@ -196,5 +199,28 @@ impl AsyncWrite for PlainWrites {
 
     fn poll_shutdown(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         Pin::new(&mut self.0).poll_shutdown(context)
+    }
+}
+
+/// Counts the connections opened to one node. A channel reconnects without telling its user.
+pub(crate) struct CountingConnector {
+    inner: Arc<dyn Connector>,
+    count: AtomicU64,
+}
+
+impl CountingConnector {
+    pub fn new(inner: Arc<dyn Connector>) -> Self {
+        Self { inner, count: AtomicU64::new(0) }
+    }
+
+    pub fn count(&self) -> u64 {
+        self.count.load(Ordering::Relaxed)
+    }
+}
+
+impl Connector for CountingConnector {
+    fn connect(&self, address: &str) -> BoxFuture<io::Result<Box<dyn Io>>> {
+        self.count.fetch_add(1, Ordering::Relaxed);
+        self.inner.connect(address)
     }
 }

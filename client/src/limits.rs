@@ -60,8 +60,6 @@ pub const SLOW_FACTOR: f64 = 5.0;
 pub const SLOW_LATENCY_MIN: Duration = Duration::from_millis(5);
 /// Minimum relative latency recorded for an attempt that lost to a hedge. Its true latency is unknown.
 pub const OVERTAKEN_RATIO: f64 = 10.0;
-/// No longer used.
-pub const PACE_COST_MAX: f64 = 1.9;
 /// Factor on the leader's queue in its routing cost. The leader also handles the writes, so it gives way first.
 pub const LEADER_COST: f64 = 2.0;
 /// By default, a stream with pending work fails after this long without progress.

@@ -138,7 +138,7 @@ fn readdress(world: &mut World, members: &[u64], findings: &mut Findings) -> Res
     world.step_until(MAX_AGE + SECOND, |_| false)?;
     let is_complete = world.call(french(Role::Search), &NODES, async |api| {
         let response = api.search(pb::SearchRequest::new(pb::Query::document(number_of(0)))).await?;
-        Ok(alert_client::present::verdict(&response.sources).is_complete())
+        Ok(alert_client::present::Verdict::from(&response).is_complete())
     })?;
     if is_complete {
         findings.violation("a source that cannot be followed goes stale", world.time.now_us(), "a search is complete");

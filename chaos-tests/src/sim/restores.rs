@@ -172,8 +172,9 @@ impl States {
         self.world.call(bureau(node), &[node], async move |api| {
             let mut found = Vec::new();
             for number in 1..=alerts {
-                let sources = search(&api, number).await?;
-                found.push(present::verdict(&sources).is_complete().then(|| sources[0].candidates.len()));
+                let response = pb::SearchResponse { sources: search(&api, number).await?, ..Default::default() };
+                let is_complete = present::Verdict::from(&response).is_complete();
+                found.push(is_complete.then(|| response.sources[0].candidates.len()));
             }
             let hits = hits(&api).await?.into_iter().map(|hit| {
                 let texts = BTreeSet::from_iter(hit.conversation.iter().map(|it| it.text.clone()));

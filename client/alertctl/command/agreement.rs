@@ -13,7 +13,6 @@ use super::{
         Report, {self},
     },
     copies,
-    exchange::if_supported,
 };
 use crate::{
     App,
@@ -35,8 +34,8 @@ enum Verb {
     Put {
         /// A file with one agreement as JSON; "-" for standard input.
         file: PathBuf,
-    #[command(flatten)]
-    decoding: input::Decoding,
+        #[command(flatten)]
+        decoding: input::Decoding,
         /// The version that the JSON is based on, or 0 for a new agreement; default: the version in the JSON.
         #[arg(long)]
         expected_version: Option<u64>,
@@ -119,28 +118,21 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
         }
         Verb::Put { file, decoding, expected_version, dry_run } => {
             let agreement: pb::Agreement = input::message(&file, decoding, "agreement")?;
-            let receives = agreement.received.is_some();
             let expected_version = expected_version.unwrap_or(agreement.version);
             let request =
                 pb::PutAgreementRequest { agreement: Some(agreement), expected_version, ..Default::default() };
             if let Some(exit) = app.guard_policy(Change::Agreement(request.clone()), dry_run, "").await? {
                 return Ok(exit);
             }
-            let answer = client.put_agreement(request).await?;
-            if receives && answer.agreement.as_ref().is_some_and(|stored| stored.received.is_none()) {
-                let message = "a node of an older release stored the agreement without its received sources; upgrade \
-                               every node, then put it again";
-                return Err(Failure { exit: Exit::Partial, message: message.into() });
-            }
-            answer
+            client.put_agreement(request).await?
         }
         Verb::Get { id, .. } => {
             if !app.output.is_json() {
                 let request = pb::ListCopiesRequest { agreement_id: id.clone(), ..Default::default() };
-                held = if_supported(client.copies(request).await)?;
+                held = client.copies(request).await?;
                 let request = pb::GetClusterQuotaRequest { agreement_id: id.clone(), ..Default::default() };
-                quota = if_supported(client.cluster_quota(request).await)?;
-                let reports = if_supported(client.comparisons(Default::default()).await)?.comparisons;
+                quota = client.cluster_quota(request).await?;
+                let reports = client.comparisons(Default::default()).await?.comparisons;
                 if reports.iter().any(|it| it.agreement_id == id && super::sharing::differs(it)) {
                     crate::output::say(
                         "warning: the partner's store differs from ours; run: alertctl exchange differences",

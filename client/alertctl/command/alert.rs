@@ -42,7 +42,6 @@ pub struct Get {
 
 pub async fn get(app: &App, arguments: Get) -> Result<Exit, Failure> {
     let Get { id, reference, source, owner, authority, links } = arguments;
-    let is_by_id = id.is_some();
     let reference = reference.map(|reference| pb::AlertReference {
         reference,
         system: source.unwrap_or_default(),
@@ -55,10 +54,7 @@ pub async fn get(app: &App, arguments: Get) -> Result<Exit, Failure> {
         let is_about_id = error.faults.iter().any(|fault| fault.field_path == "alert_id");
         let mut failure = Failure::from(error);
         if is_about_id {
-            failure.message.push_str(match is_by_id {
-                true => "\nTo fetch an alert by its owner's reference, use: get --reference REFERENCE",
-                false => "\nA node of release 0.1.0 cannot fetch an alert by reference: give its id.",
-            });
+            failure.message.push_str("\nTo fetch an alert by its owner's reference, use: get --reference REFERENCE");
         }
         failure
     })?;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use alert_client::{pb, tonic::Code};
+use alert_client::pb;
 use clap::{Args, Subcommand};
 use futures::future::join_all;
 use tokio::time::{Instant, sleep};
@@ -208,12 +208,7 @@ async fn may_stop(app: &App, names: &[String]) -> Result<Exit, Failure> {
     if let (&[id], true) = (&ids[..], sites.is_empty()) {
         return may_one_stop(app, id).await;
     }
-    let answer = app.client.admin().may_stop_together(&sites, &ids).await.map_err(|error| match error.grpc {
-        Code::Unimplemented => {
-            Failure::failed("asking about a site or several nodes needs release 0.5.0 on every node")
-        }
-        _ => error.into(),
-    })?;
+    let answer = app.client.admin().may_stop_together(&sites, &ids).await?;
     let who = names.join(" and ");
     app.output.message(&answer, |answer| match answer.may_stop {
         true => format!("{who} may stop"),
@@ -223,10 +218,7 @@ async fn may_stop(app: &App, names: &[String]) -> Result<Exit, Failure> {
 }
 
 async fn may_one_stop(app: &App, id: u64) -> Result<Exit, Failure> {
-    let answer = app.client.admin().may_stop(id).await.map_err(|error| match error.grpc {
-        Code::Unimplemented => Failure::failed("no node of release 0.4.0 or later gave an answer"),
-        _ => error.into(),
-    })?;
+    let answer = app.client.admin().may_stop(id).await?;
     app.output.message(&answer, |answer| match answer.may_stop {
         true => app.with_names(&format!("node {id} may stop")),
         false => app.with_names(&format!("node {id} must not stop: {}", answer.reason)),
@@ -254,10 +246,7 @@ async fn finalise_upgrade(app: &App) -> Result<(), Failure> {
         "This enables the feature version of the nodes' release. It cannot be undone: a release that lacks that \
          feature version then refuses the data.",
     )?;
-    let answer = app.client.admin().finalise_upgrade().await.map_err(|error| match error.grpc {
-        Code::Unimplemented => Failure::failed("a node runs a release before 0.3.0; upgrade every node first"),
-        _ => error.into(),
-    })?;
+    let answer = app.client.admin().finalise_upgrade().await?;
     app.output.message(&answer, |answer| match (answer.previous_feature_version, answer.feature_version) {
         (previous, now) if previous == now => format!("the feature version is already {now}; nothing changed"),
         (previous, now) => format!("the feature version is {now}; it was {previous}"),

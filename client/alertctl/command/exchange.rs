@@ -3,10 +3,9 @@
 use std::path::PathBuf;
 
 use alert_client::{
-    Error, json,
+    json,
     pb::{self, preview_policy_request::Change},
     present,
-    tonic::Code,
 };
 use clap::{Args, Subcommand};
 
@@ -34,17 +33,12 @@ enum Verb {
     Put {
         /// A file with the rules as JSON, with the version that they are based on; "-" for standard input.
         file: PathBuf,
-    #[command(flatten)]
-    decoding: input::Decoding,
+        #[command(flatten)]
+        decoding: input::Decoding,
         /// Show the effect on the stored alerts; change nothing.
         #[arg(long)]
         dry_run: bool,
     },
-}
-
-/// An empty response in place of the error of a node before 0.3.0.
-pub fn if_supported<T: Default>(result: Result<T, Error>) -> Result<T, Error> {
-    result.or_else(|error| if error.grpc == Code::Unimplemented { Ok(T::default()) } else { Err(error) })
 }
 
 pub async fn run(app: &App, Exchange { verb }: Exchange) -> Result<Exit, Failure> {
@@ -99,7 +93,6 @@ fn overview(response: &pb::ExchangeResponse) -> String {
     let head = facts([
         ("home", present::country(&response.home.clone().unwrap_or_default())),
         ("rules", format!("version {}", response.rules.as_ref().map_or(0, |rules| rules.version))),
-        ("not enabled", if response.is_enabled { "" } else { "the cluster needs feature version 3" }.to_owned()),
     ]);
     let sources = response.followed.iter().map(|source| {
         let rejected = format!("{}; the latest: {}", source.rejected, source.rejection);

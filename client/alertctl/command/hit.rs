@@ -72,7 +72,11 @@ struct Message {
 
 impl Message {
     fn text(&self) -> Result<String, Failure> {
-        if self.text == "-" { input::text(self.text.as_ref(), self.decoding, limits::RECORD.bytes_max) } else { Ok(self.text.clone()) }
+        if self.text == "-" {
+            input::text(self.text.as_ref(), self.decoding, limits::RECORD.bytes_max)
+        } else {
+            Ok(self.text.clone())
+        }
     }
 }
 
@@ -271,11 +275,9 @@ fn one(hit: &pb::Hit, entry: &pb::InboxEntry, delivery: String) -> String {
 }
 
 async fn list(app: &App, alert_id: String, unanswered: bool, overdue: bool, limit: u32) -> Result<Exit, Failure> {
-    // An older node ignores `overdue`, and then lists at least no answered hit.
-    let unanswered_only = unanswered || overdue;
     let request = pb::ListHitsRequest {
         alert_id: alert_id.clone(),
-        unanswered_only,
+        unanswered_only: unanswered,
         overdue,
         page_size: PAGE_HITS,
         ..Default::default()

@@ -129,9 +129,6 @@ async fn remove(app: &App, id: u64) -> Result<pb::MembershipResponse, Error> {
 async fn raft_address(app: &App, address: String) -> Result<String, Failure> {
     alert_cluster_config::host_and_port(&address).map_err(Failure::usage)?;
     match app.client.with_deadline(CLIENT_PORT_TIMEOUT).admin().at(&address).status().await {
-        Ok(status) if status.raft_address.is_empty() => {
-            Err(Failure::failed(format!("the node at {address} runs an older release; upgrade it")))
-        }
         Ok(status) => Ok(status.raft_address),
         Err(_) => Ok(address),
     }

@@ -2,9 +2,8 @@
 
 use std::time::Duration;
 
-use alert_client::{codes, pb, present, tonic::Code};
+use alert_client::{codes, pb, present};
 
-use super::exchange::if_supported;
 use crate::{App, output::say, preview::batch};
 
 /// The look-up must not hold up a cancellation.
@@ -26,7 +25,7 @@ pub async fn describe_undo(app: &App, run_id: &str) -> Vec<String> {
     let (mut page_token, mut ids, mut failure) = (Vec::new(), Vec::new(), None);
     loop {
         let request = pb::HitsOfUndoRequest { run_id: run_id.into(), page_token, ..Default::default() };
-        let page = if_supported(app.client.hits_of_undo(request).await).unwrap_or_else(|error| {
+        let page = app.client.hits_of_undo(request).await.unwrap_or_else(|error| {
             failure = Some(format!("warning: failed to look for open hits: {error}"));
             Default::default()
         });
@@ -51,7 +50,6 @@ async fn list(app: &App, alert_ids: &[String]) -> Vec<String> {
             Ok(all) => all,
             // The write reports a malformed id or a wrong role.
             Err(error) if !error.faults.is_empty() || error.code == codes::NOT_PERMITTED => continue,
-            Err(error) if error.grpc == Code::Unimplemented => break,
             Err(error) => {
                 say(format_args!("warning: failed to look for open hits: {error}"));
                 break;

@@ -3,10 +3,7 @@
 use alert_client::{pb, present::one_line};
 use clap::Args;
 
-use super::{
-    change::{version, written},
-    exchange::if_supported,
-};
+use super::change::{version, written};
 use crate::{
     App,
     exit::{Exit, Failure},
@@ -42,12 +39,12 @@ pub async fn run(app: &App, Revert { id, to, expected_version, revive }: Revert)
     Ok(exit)
 }
 
-/// What these alerts were before a run. A node before 0.5.0 describes none.
+/// What these alerts were before a run.
 pub async fn before_run(app: &App, run_id: &str, ids: &[String]) -> Result<Vec<pb::AlertBeforeRun>, Failure> {
     let mut found = Vec::new();
     for ids in ids.chunks(IDS_PER_CALL) {
         let request = pb::BeforeRunRequest { run_id: run_id.into(), alert_ids: ids.to_vec(), ..Default::default() };
-        found.extend(if_supported(app.client.before_run(request).await)?.alerts);
+        found.extend(app.client.before_run(request).await?.alerts);
     }
     Ok(found)
 }

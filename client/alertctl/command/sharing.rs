@@ -2,7 +2,6 @@
 
 use alert_client::{pb, present};
 
-use super::exchange::if_supported;
 use crate::{
     App,
     exit::{Exit, Failure},
@@ -24,7 +23,7 @@ pub async fn recipients(app: &App, alert_id: &str) -> Vec<String> {
         })
         .into_owned()
     };
-    match if_supported(app.client.recipients(request).await) {
+    match app.client.recipients(request).await {
         Ok(found) => found.recipients.into_iter().map(line).collect(),
         Err(error) => vec![format!("the partners that get it could not be listed: {error}")],
     }

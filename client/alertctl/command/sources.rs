@@ -9,7 +9,7 @@ use jiff::{Span, SpanRelativeTo, Timestamp};
 use crate::{
     App,
     exit::{Exit, Failure},
-    output::{say, table},
+    output::table,
 };
 
 /// Arguments of `sources`.
@@ -87,10 +87,6 @@ pub async fn run(app: &App, arguments: Sources) -> Result<Exit, Failure> {
     }
     let (client, gaps) = app.client.with_gaps();
     let answer = client.sources(pb::ListSourcesRequest::default()).await?;
-    if !answer.is_enabled {
-        say("warning: sources have no records until every node is upgraded; if the feature version is held, run \
-             'alertctl cluster finalise-upgrade'");
-    }
     let head =
         ["SOURCE", "AUTHORITY", "STATE", "LIST DATE", "LAST COMPLETE SYNC", "AGE", "MAX AGE", "ENTRIES", "REJECTED"];
     // Most callers get no count of rejections.

@@ -8,6 +8,7 @@ use futures::future::join_all;
 use super::{
     cluster::{NO_CLUSTER, STATUS_PATIENCE},
     status_text::{Member, one, overview},
+    status_verdict::{Evidence, Verdict},
 };
 use crate::{
     App,
@@ -31,10 +32,12 @@ pub async fn run(app: &App, Status { strict }: Status) -> Result<Exit, Failure> 
     if let Some(address) = app.client.defaults().only_node.clone() {
         let answer = admin.status().await?;
         let versions = admin.versions().await.ok();
-        app.output.value(&node_json(&answer, versions.as_ref()), || {
+        let evidence = Evidence { statuses: vec![&answer], ..Evidence::default() };
+        let verdict = Verdict::of(evidence, strict, &super::membership::names(&answer.members));
+        app.output.value(&verdict.add_to(node_json(&answer, versions.as_ref())), || {
             one(&address, &present::escaped(&answer), versions.as_ref())
         })?;
-        return Ok(if is_well(&answer, strict) { Exit::Ok } else { Exit::Partial });
+        return Ok(verdict.exit());
     }
     let topology = admin.topology().await?;
     if topology.nodes.is_empty() {
@@ -60,27 +63,29 @@ pub async fn run(app: &App, Status { strict }: Status) -> Result<Exit, Failure> 
         }).collect::<Vec<_>>(),
     });
     let names = observation::names(&topology.nodes);
-    app.output.value(&value, || {
+    let mut differences = differing_settings(&topology, &reports);
+    let mut silent = Vec::new();
+    for ((node, status), report) in topology.nodes.iter().zip(&statuses).zip(&reports) {
+        match (status, report) {
+            (Err(_), _) => silent.push(node.node_id),
+            (Ok(_), Err(error)) => differences.push(format!("not compared with {}: {error}", node.name)),
+            (Ok(_), Ok(_)) => {}
+        }
+    }
+    let answers = statuses.iter().flatten().collect();
+    let evidence = Evidence { statuses: answers, silent, separate: &separate, differences: &differences };
+    let verdict = Verdict::of(evidence, strict, &names);
+    app.output.value(&verdict.add_to(value), || {
         let members = topology.nodes.iter().zip(&statuses).zip(&versions);
         let members = members.map(|((node, status), versions)| Member { node, status, versions: versions.as_ref() });
         let warnings = Vec::from_iter(observed.iter().flatten().flat_map(|it| &it.warnings));
         let mut members = Vec::from_iter(members);
         members.sort_by_key(|it| &it.node.name);
-        overview(&topology, &members, &warnings, !separate.is_empty(), &names)
+        overview(&topology, &members, &warnings, &verdict, &names)
     })?;
     for (node, status) in topology.nodes.iter().zip(&statuses) {
         if let Err(error) = status {
             say(names.in_text(&format!("node {}: {error}", node.node_id)));
-        }
-    }
-    let mut differences = differing_settings(&topology, &reports);
-    for ((node, report), _) in topology.nodes.iter().zip(&reports).zip(&statuses).filter(|(_, it)| it.is_ok()) {
-        match report {
-            Err(error) if error.grpc == tonic::Code::Unimplemented => {
-                say(format_args!("{} runs an older release, so its settings were not compared", node.name))
-            }
-            Err(error) => differences.push(format!("not compared with {}: {error}", node.name)),
-            Ok(_) => {}
         }
     }
     differences.iter().for_each(|it| say(format_args!("warning: settings: {}", present::one_line(it))));
@@ -88,14 +93,14 @@ pub async fn run(app: &App, Status { strict }: Status) -> Result<Exit, Failure> 
         if !statuses.iter().flatten().any(|it| it.ready) {
             say(format_args!("No node above is ready. For the other cluster, run: alertctl status --node {other}"));
         }
-        return Err(Failure::failed(format!(
+        let message = format!(
             "the nodes belong to separate clusters: {} is not part of the one above; see \
              docs/operating.md#separate-clusters",
             separate.join(", ")
-        )));
+        );
+        return Err(Failure { exit: verdict.exit(), message });
     }
-    let are_well = statuses.iter().all(|status| status.as_ref().is_ok_and(|status| is_well(status, strict)));
-    Ok(if are_well && (!strict || differences.is_empty()) { Exit::Ok } else { Exit::Partial })
+    Ok(verdict.exit())
 }
 
 fn differing_settings(topology: &pb::Topology, reports: &[Result<pb::AccessReport, Error>]) -> Vec<String> {
@@ -114,11 +119,6 @@ fn differing_settings(topology: &pb::Topology, reports: &[Result<pb::AccessRepor
         format!("{name} differs: {}", values.join("; "))
     });
     lines.collect()
-}
-
-/// A node may serve and all the same have something that only a person mends: a damaged snapshot, a wrong clock.
-fn is_well(status: &pb::StatusResponse, strict: bool) -> bool {
-    status.ready && status.checks.iter().all(|check| check.ok && !(strict && check.warning().is_some()))
 }
 
 fn node_json(status: &pb::StatusResponse, versions: Option<&pb::Versions>) -> serde_json::Value {

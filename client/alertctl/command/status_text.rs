@@ -5,7 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use alert_client::{Error, pb, present};
 use alert_proto::NodeNames;
 
-use super::cluster::member_table;
+use super::{
+    cluster::member_table,
+    status_verdict::{Health, Verdict},
+};
 use crate::output::{facts, table};
 
 /// One member's answers.
@@ -46,24 +49,20 @@ pub fn notes(statuses: &[&pb::StatusResponse], warnings: &[&pb::NodeWarning], na
     tolerance.into_iter().chain(space).chain(risks).map(|it| names.in_text(&it)).chain(acknowledged).collect()
 }
 
-/// The verdict in two sentences. It is HEALTHY exactly when `status` exits with 0.
-fn summary(members: &[Member<'_>], is_split: bool, names: &NodeNames) -> String {
+/// The verdict in two sentences.
+fn summary(members: &[Member<'_>], verdict: &Verdict, names: &NodeNames) -> String {
     let answers = Vec::from_iter(members.iter().flat_map(|it| it.status));
     let ready = Vec::from_iter(answers.iter().filter(|it| it.ready));
     let silent = Vec::from_iter(members.iter().filter(|it| it.status.is_err()).map(|it| names.of(it.node.node_id)));
     let fails = answers.iter().flat_map(|it| &it.checks).any(|check| !check.ok);
-    let verdict = match () {
-        () if is_split => "SPLIT",
-        () if answers.is_empty() => return "UNKNOWN: no node gave its status; the reasons follow.".into(),
-        () if ready.is_empty() => "DOWN",
-        () if ready.len() < members.len() || fails => "DEGRADED",
-        () => "HEALTHY",
-    };
-    let problem = match () {
-        () if is_split => ", and some belong to a separate cluster".into(),
-        () if !silent.is_empty() => format!(", and there is no status from {}", silent.join(", ")),
-        () if fails && ready.len() == members.len() => ", but a check fails".into(),
-        () => String::new(),
+    let problem = match verdict.health {
+        Health::Unknown => return format!("{}: no node gave its status; the reasons follow.", verdict.name()),
+        Health::Split => ", and some belong to a separate cluster".into(),
+        _ if !silent.is_empty() => format!(", and there is no status from {}", silent.join(", ")),
+        _ if ready.len() < members.len() => String::new(),
+        _ if fails => ", but a check fails".into(),
+        Health::Degraded => ", but there are warnings".into(),
+        Health::Healthy | Health::Down => String::new(),
     };
     // A node that is cut off still names its last leader.
     let leader = ready.iter().max_by_key(|it| it.term).map(|it| it.leader_id);
@@ -71,19 +70,19 @@ fn summary(members: &[Member<'_>], is_split: bool, names: &NodeNames) -> String 
         Some(it) => format!("The leader is {} at {}.", names.of(it.node.node_id), it.node.data_centre),
         None => "No leader is confirmed.".into(),
     };
-    format!("{verdict}: {} of {} nodes are ready{problem}. {leader}", ready.len(), members.len())
+    format!("{}: {} of {} nodes are ready{problem}. {leader}", verdict.name(), ready.len(), members.len())
 }
 
 pub fn overview(
     topology: &pb::Topology,
     members: &[Member<'_>],
     warnings: &[&pb::NodeWarning],
-    is_split: bool,
+    verdict: &Verdict,
     names: &NodeNames,
 ) -> String {
     let answers = Vec::from_iter(members.iter().flat_map(|it| it.status));
     let lines = |lines: Vec<String>| Vec::from_iter(lines.iter().map(|it| present::one_line(it))).join("\n");
-    let head = [vec![summary(members, is_split, names)], notes(&answers, warnings, names)].concat();
+    let head = [vec![summary(members, verdict, names)], notes(&answers, warnings, names)].concat();
     let rows = members.iter().map(|Member { node, status, .. }| {
         let (name, site) = (names.of(node.node_id), node.data_centre.clone());
         let Ok(it) = status else {
@@ -147,7 +146,7 @@ pub fn one(address: &str, status: &pb::StatusResponse, versions: Option<&pb::Ver
     format!("{facts}\n\n{}\n\n{}", table(["CHECK", "STATE", "DETAIL"], checks), member_table(&status.members))
 }
 
-/// The commit and the feature version. Releases before 0.3.0 report neither.
+/// The commit and the feature version.
 fn build(versions: Option<&pb::Versions>) -> [String; 2] {
     let Some(versions) = versions else { return ["?".into(), "?".into()] };
     let (enabled, supported) = (versions.feature_version, versions.feature_version_supported);

@@ -159,7 +159,7 @@ pub async fn run(app: &App, asked: SubjectAccess) -> Result<Exit, Failure> {
     }
     found.incomplete.iter().for_each(|why| say(format_args!("MISSING: {why}")));
     let exit = coverage.report(app.output);
-    Ok(if found.incomplete.is_empty() && !assessment.has_silent_node { exit } else { Exit::Partial })
+    Ok(if found.incomplete.is_empty() { exit } else { Exit::Partial })
 }
 
 fn write(path: &Path, value: &Value) -> Result<(), Failure> {
@@ -197,21 +197,10 @@ impl SubjectAccess {
         Ok(all)
     }
 
-    /// Each name as given, and as an MRZ spells it (ICAO 9303). Nodes of release 0.3.0 need both.
-    fn spellings(&self) -> impl Iterator<Item = String> {
-        let expand = |name: String, (letter, spelt)| name.replace::<char>(letter, spelt);
-        let in_mrz = move |name: &String| {
-            [('ä', "ae"), ('å', "aa"), ('ö', "oe"), ('ø', "oe"), ('ü', "ue"), ('ß', "ss")]
-                .into_iter()
-                .fold(name.to_lowercase(), expand)
-        };
-        self.name.iter().cloned().chain(self.name.iter().map(in_mrz))
-    }
-
     /// Each pair of words of each name, and its last word alone, because a search may leave out the others.
     fn word_sets(&self) -> BTreeSet<Vec<String>> {
         let mut sets = BTreeSet::new();
-        for words in self.spellings().map(|name| Word::split(&name)) {
+        for words in self.name.iter().map(|name| Word::split(name)) {
             for (place, first) in words.iter().enumerate() {
                 sets.extend(words[place + 1..].iter().map(|second| vec![first.clone(), second.clone()]));
             }
@@ -269,14 +258,12 @@ impl Inquiry<'_> {
         alert_id
     }
 
-    /// Hit reports name other persons, so they are restricted. A node before 0.4.0 lists none.
+    /// Hit reports name other persons, so they are restricted.
     async fn add_hits(&mut self, alert_id: String) -> Result<(), Failure> {
         let request = pb::SubjectHitsRequest { alert_id: alert_id.clone(), ..Default::default() };
         let (mut pages, mut hits) = (self.app.client.pages(request), Vec::new());
         while let Some(page) = pages.next().await {
-            hits.extend(
-                to_value(&super::exchange::if_supported(page)?)["hits"].as_array().into_iter().flatten().cloned(),
-            );
+            hits.extend(to_value(&page?)["hits"].as_array().into_iter().flatten().cloned());
         }
         if let Some(alert) = self.restricted.alerts.iter_mut().find(|it| it["id"] == alert_id && !hits.is_empty()) {
             alert["hits"] = hits.into();

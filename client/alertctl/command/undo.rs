@@ -28,11 +28,11 @@ pub struct Undo {
     dry_run: bool,
 }
 
-/// `None` if the run has changed no alert, or the cluster records no runs.
+/// `None` if the run has changed no alert.
 pub async fn find(app: &App, id: &str) -> Result<Option<pb::Run>, Failure> {
     let read = Some(pb::ReadOptions { level: pb::ReadLevel::Linearizable.into(), ..Default::default() });
     let request = pb::ListRunsRequest { run_id: id.into(), read, ..Default::default() };
-    Ok(super::exchange::if_supported(app.client.runs(request).await)?.runs.pop())
+    Ok(app.client.runs(request).await?.runs.pop())
 }
 
 /// Says how to undo a run that has ended. Returns the number of alerts whose subject it has changed.

@@ -45,7 +45,7 @@ pub struct Arguments {
 struct Console<'a> {
     app: &'a App,
     /// It selects the menu and grants nothing: the nodes check every call. It is set once a node has answered.
-    caller: OnceLock<Option<pb::CallerIdentity>>,
+    caller: OnceLock<pb::CallerIdentity>,
     guard: Guard,
     code_lists: CodeLists,
     monitor: Monitor,
@@ -55,7 +55,7 @@ struct Console<'a> {
 
 impl Console<'_> {
     fn caller(&self) -> Option<&pb::CallerIdentity> {
-        self.caller.get()?.as_ref()
+        self.caller.get()
     }
 
     /// Asks who the user is, until a node has answered. The console also starts during an outage.

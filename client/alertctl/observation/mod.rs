@@ -6,7 +6,7 @@
 pub mod links;
 pub mod timeline;
 
-use alert_client::{AlertClient, Error, pb, tonic::Code};
+use alert_client::{AlertClient, Error, pb};
 use alert_proto::NodeNames;
 use futures::future::join_all;
 use jiff::{SignedDuration, Timestamp};
@@ -47,10 +47,7 @@ pub fn names(members: &[pb::TopologyNode]) -> NodeNames {
 pub fn unanswered(observed: &[Observed], names: &NodeNames) -> Vec<String> {
     let sentence = |it: &Observed| {
         let (error, name) = (it.answer.as_ref().err()?, names.of(it.node_id));
-        Some(match error.grpc {
-            Code::Unimplemented => format!("{name} is left out: it runs a release before 0.5.0"),
-            _ => format!("{name} is left out: {}", names.in_text(&error.cause.as_deref().unwrap_or(error).message)),
-        })
+        Some(format!("{name} is left out: {}", names.in_text(&error.cause.as_deref().unwrap_or(error).message)))
     };
     observed.iter().filter_map(sentence).collect()
 }

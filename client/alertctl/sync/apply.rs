@@ -233,7 +233,7 @@ impl<'a> Writer<'a> {
                 let own = write.held.map(|held| &self.plan.held[held]).filter(|held| held.id == outcome.alert_id);
                 Err(own.map_or(Call::Create, Call::Update))
             }
-            // A node before 0.4.0 has only validated the line.
+            // The preview only validates an oversized line.
             pb::ImportStatus::Unspecified if self.target.preview.is_some() => {
                 Ok((if write.held.is_some() { Change::Updated } else { Change::Added }, Stored::default()))
             }

@@ -156,9 +156,7 @@ impl List {
                 error => refused(format_args!("{}: {error}", path.display())),
             };
             let entries_before = builder.report.entries;
-            if let Some(input) =
-                reader.read(input::open(path)?.0, |item| builder.item(item)).map_err(failed)?
-            {
+            if let Some(input) = reader.read(input::open(path)?.0, |item| builder.item(item)).map_err(failed)? {
                 has_import_format = true;
                 builder.import(input, &options, layout).map_err(failed)?;
                 if builder.report.entries == entries_before && files.len() > 1 {

@@ -116,7 +116,7 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
     }
 
     let mut plan = Plan::new(app, &destination, &mut list).await?;
-    let before = record.as_ref().and_then(|record| record.before.as_ref());
+    let before = record.before.as_ref();
     let recorded_date = before.and_then(|record| record.last_sync?.list_date);
     if let Some(cause) = plan.older(&list, recorded_date).filter(|_| !arguments.allow_older) {
         return Err(refused(format!("{cause}: get the current list, or pass --allow-older")));
@@ -153,14 +153,14 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
 
     // Until a first sync is complete, its entries count as not stored.
     let is_whole = !list.is_delta && !list.is_excerpt;
-    let is_first = is_whole && record.as_ref().is_none_or(Record::is_new);
-    if let Some(record) = record.as_ref().filter(|_| is_first && !arguments.dry_run && !list.entries.is_empty()) {
+    let is_first = is_whole && record.is_new();
+    if is_first && !arguments.dry_run && !list.entries.is_empty() {
         let mut all = Missing::default();
         list.entries.iter().for_each(|entry| all.add(entry.slot.read(&list.file).ok()));
         record.put_gap(&all, true, None).await?;
     }
     let step = pb::SyncStep { list_hash: list.hash(), ..Default::default() };
-    if let Some(record) = record.as_ref().filter(|it| it.records_steps && !arguments.dry_run) {
+    if record.records_steps && !arguments.dry_run {
         // Entries that are held back come up at every sync, and must not open a gap each time.
         let mut trial = Report::quiet();
         if !is_first && plan.writes.len() <= TRIAL_WRITES_MAX && plan.writes.iter().any(|it| it.held.is_none()) {
@@ -192,38 +192,30 @@ pub async fn run(app: &App, arguments: Sync) -> Result<Exit, Failure> {
     if list.hides_rows || is_first && !is_complete && (list.entries.is_empty() || list.is_truncated) {
         report.missing.add(None);
     }
-    match &record {
-        _ if arguments.dry_run => {}
-        None => say("warning: the sync is not recorded, so searches cannot tell its age: finish upgrading every node"),
-        Some(record) => {
-            let missing = report.missing.count;
-            let mut sync = is_complete.then_some(pb::SourceSync {
-                list_date: list.date,
-                entries: entries as u64,
-                rejected: missing,
-            });
-            if let Some(sync) = sync.as_mut().filter(|_| list.is_delta) {
-                sync.entries -= report.count(report::Change::Cancelled) as u64;
-                sync.list_date = sync.list_date.or(recorded_date);
-            }
-            // Only a whole list can show that the earlier rejections are fixed.
-            let replace = is_whole && list.partial.is_none() && (is_complete || is_first);
-            if missing > 0 || is_complete {
-                record.put_gap(&report.missing, replace, sync).await?;
-            }
-            report.is_recorded = is_complete;
-            let (is_whole, is_delta) =
-                (is_whole && list.partial.is_none(), list.is_delta && report.incomplete.is_none());
-            record.put_step(pb::SyncStep { has_ended: true, is_whole, is_delta, ..step }, &Missing::default()).await?;
-            if before.is_none() && !is_first && missing == 0 && !record.records_steps {
-                say(format_args!(
-                    "warning: searches will NOT report that {} is out of date, because it has had no complete sync: \
-                     sync the whole list, or finalise the upgrade",
-                    destination.source
-                ));
-            } else if arguments.max_age.is_some() {
-                record.put(None, arguments.max_age).await?;
-            }
+    if !arguments.dry_run {
+        let missing = report.missing.count;
+        let mut sync =
+            is_complete.then_some(pb::SourceSync { list_date: list.date, entries: entries as u64, rejected: missing });
+        if let Some(sync) = sync.as_mut().filter(|_| list.is_delta) {
+            sync.entries -= report.count(report::Change::Cancelled) as u64;
+            sync.list_date = sync.list_date.or(recorded_date);
+        }
+        // Only a whole list can show that the earlier rejections are fixed.
+        let replace = is_whole && list.partial.is_none() && (is_complete || is_first);
+        if missing > 0 || is_complete {
+            record.put_gap(&report.missing, replace, sync).await?;
+        }
+        report.is_recorded = is_complete;
+        let (is_whole, is_delta) = (is_whole && list.partial.is_none(), list.is_delta && report.incomplete.is_none());
+        record.put_step(pb::SyncStep { has_ended: true, is_whole, is_delta, ..step }, &Missing::default()).await?;
+        if before.is_none() && !is_first && missing == 0 && !record.records_steps {
+            say(format_args!(
+                "warning: searches will NOT report that {} is out of date, because it has had no complete sync: \
+                 sync the whole list, or finalise the upgrade",
+                destination.source
+            ));
+        } else if let Some(max_age) = arguments.max_age {
+            record.put_max_age(max_age).await?;
         }
     }
     report.print(app.output)?;

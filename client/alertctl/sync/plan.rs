@@ -10,7 +10,7 @@ use super::{
     list::{Key, List, source, take_digest, temporary_file_failed},
     loss::{Details, Loss},
 };
-use crate::{App, command::exchange::if_supported, exit::Failure};
+use crate::{App, exit::Failure};
 
 /// A stored alert that has not ended.
 pub struct Held {
@@ -93,7 +93,7 @@ impl Plan {
             }
         }
         // The export of a withheld source that no code list has fails without a gap.
-        if_supported(client.sources(pb::ListSourcesRequest { read, ..Default::default() }).await)?;
+        client.sources(pb::ListSourcesRequest { read, ..Default::default() }).await?;
         let is_own = |gap: &Gap| gap.source.eq_ignore_ascii_case(&destination.source);
         if let Some(gap) = gaps.take().into_iter().find(|it| it.code == Gap::SOURCE_WITHHELD && is_own(it)) {
             list.partial = Some(format!("the source's alerts cannot be listed: {}", gap.reason));

@@ -1,10 +1,10 @@
 //! Keeps the source's record, from which reads report that the source is stale or lacks entries.
 
 use alert_base::limits::LIST_ITEMS_MAX;
-use alert_client::{pb, prost::Message, tonic::Code};
+use alert_client::{pb, prost::Message};
 use alert_formats::lists::Destination;
 
-use crate::{App, exit::Failure, output::say};
+use crate::{App, exit::Failure};
 
 /// Bounds the request, whatever the file holds.
 const ENTRY_BYTES_MAX: usize = 2048;
@@ -28,8 +28,8 @@ impl Missing {
         let objects = objects.unwrap_or_default().objects.into_iter();
         let mut objects = Vec::from_iter(objects.map(|it| pb::Object { class: it.class, ..Default::default() }));
         objects.dedup();
-        // A kind of subject narrows the gap. With names, an entry about an object may be meant for a person. And a node
-        // of 0.4.0 drops a misspelt class beside others without a trace.
+        // A kind of subject narrows the gap. With names, an entry about an object may be meant for a person. Of several
+        // classes, one may be misspelt.
         let is_object = subject_kind == pb::SubjectKind::Object as i32;
         let has_names = identities.is_some_and(|it| it != pb::IdentitySection::default());
         let is_plain = if is_object { !has_names && objects.len() == 1 } else { objects.is_empty() };
@@ -65,36 +65,18 @@ pub struct Record<'a> {
 }
 
 impl<'a> Record<'a> {
-    /// `None` while the cluster has no source records, during an upgrade.
-    pub async fn read(
-        app: &'a App,
-        Destination { source, authority, .. }: &Destination,
-    ) -> Result<Option<Self>, Failure> {
-        let response = match app.client.sources(pb::ListSourcesRequest::default()).await {
-            Err(error) if error.grpc == Code::Unimplemented => return Ok(None),
-            response => response?,
-        };
+    pub async fn read(app: &'a App, Destination { source, authority, .. }: &Destination) -> Result<Self, Failure> {
+        let response = app.client.sources(pb::ListSourcesRequest::default()).await?;
         let is_ours = |it: &pb::SourceRecord| it.source.eq_ignore_ascii_case(source) && it.authority == *authority;
         let before = response.sources.into_iter().find(is_ours);
         let revision = response.answer.map_or(0, |it| it.revision);
-        Ok(response.is_enabled.then(|| Self {
-            app,
-            source: source.clone(),
-            before,
-            revision,
-            records_steps: response.records_steps,
-        }))
+        Ok(Self { app, source: source.clone(), before, revision, records_steps: response.records_steps })
     }
 
-    pub async fn put(
-        &self,
-        sync: Option<pb::SourceSync>,
-        max_age: Option<prost_types::Duration>,
-    ) -> Result<(), Failure> {
-        self.app
-            .client
-            .put_source(pb::PutSourceRequest { source: self.source.clone(), sync, max_age, ..Default::default() })
-            .await?;
+    pub async fn put_max_age(&self, max_age: prost_types::Duration) -> Result<(), Failure> {
+        let request =
+            pb::PutSourceRequest { source: self.source.clone(), max_age: Some(max_age), ..Default::default() };
+        self.app.client.put_source(request).await?;
         Ok(())
     }
 
@@ -111,18 +93,8 @@ impl<'a> Record<'a> {
             sync,
             step: None,
         };
-        match self.app.client.put_source_gap(request).await {
-            Err(error) if error.grpc == Code::Unimplemented => {}
-            response => return Ok(response.map(drop)?),
-        }
-        // An older node can only record a sync, which would make an existing source fresh.
-        if sync.is_none() && self.before.is_some() {
-            say("warning: the missing entries are not recorded, so searches may NOT report them: upgrade every node, \
-                 then sync again");
-            return Ok(());
-        }
-        let rejected = if replace { missing.count } else { missing.count.max(self.rejected_before()) };
-        self.put(Some(pb::SourceSync { rejected, ..sync.unwrap_or_default() }), None).await
+        self.app.client.put_source_gap(request).await?;
+        Ok(())
     }
 
     /// Records the start of a sync with the entries that it must write, or its end.

@@ -14,7 +14,7 @@ use futures::{
 use crate::{
     exit::Failure,
     limits::SYNC_CALLS_IN_FLIGHT,
-    preview::{Total, batch, validate},
+    preview::{Total, batch},
 };
 
 /// The accepted write, or the reasons for its rejection.
@@ -93,25 +93,15 @@ impl<'a> Target<'a> {
             .boxed()
     }
 
-    /// A node before 0.4.0 can only validate the alert.
-    async fn preview_one(
-        self,
-        total: &Total,
-        request: pb::PreviewAlertsRequest,
-        alert: &pb::Alert,
-    ) -> Result<Outcome, Failure> {
-        let mut outcomes = total.ask(self.client, request).await?;
-        if outcomes.is_empty() {
-            outcomes = validate(self.client, vec![pb::ImportLine { line: 0, alert: Some(alert.clone()) }]).await?;
-        }
-        Ok(previewed(outcomes.remove(0)))
+    async fn preview_one(self, total: &Total, request: pb::PreviewAlertsRequest) -> Result<Outcome, Failure> {
+        let outcome = total.ask(self.client, request).await?.pop();
+        outcome.map(previewed).ok_or_else(|| Failure::failed("the preview has no outcome for a write"))
     }
 
     pub async fn create(self, alert: &pb::Alert) -> Result<Outcome, Failure> {
         let request = pb::CreateRequest::new(alert.clone());
         let Some(total) = self.preview else { return written(self.client.create(request).await) };
-        self.preview_one(total, pb::PreviewAlertsRequest { creations: vec![request], ..Default::default() }, alert)
-            .await
+        self.preview_one(total, pb::PreviewAlertsRequest { creations: vec![request], ..Default::default() }).await
     }
 
     /// Reads the alert again, because an update replaces its local effects, and one may have been certified meanwhile.
@@ -128,7 +118,7 @@ impl<'a> Target<'a> {
         let expected_version = record.info.unwrap_or_default().version;
         let request = pb::UpdateRequest { alert: Some(alert), expected_version, context: None };
         let Some(total) = self.preview else { return written(self.client.update(request).await) };
-        self.preview_one(total, pb::PreviewAlertsRequest { updates: vec![request], ..Default::default() }, listed).await
+        self.preview_one(total, pb::PreviewAlertsRequest { updates: vec![request], ..Default::default() }).await
     }
 
     /// Returns the outcomes in order. The store has no preview of an extension.
@@ -146,11 +136,8 @@ impl<'a> Target<'a> {
         while let cancellations = batch(&mut requests)
             && !cancellations.is_empty()
         {
-            let count = outcomes.len() + cancellations.len();
             let request = pb::PreviewAlertsRequest { cancellations, ..Default::default() };
             outcomes.extend(total.ask(self.client, request).await?.into_iter().map(previewed));
-            // A node before 0.4.0 gives none.
-            outcomes.resize(count, Ok(Stored::default()));
         }
         Ok(outcomes)
     }

@@ -40,8 +40,7 @@ def search(connection: Connection, queries: list[KeyedQuery]) -> Iterator[Json]:
                 origin = {"searchId": context.search_id, "receipt": response.answer.receipt}
                 for answer in response.answers:
                     del unanswered[answer.key]
-                    # A node before 0.4.0 sends no verdict.
-                    yield {"verdict": "NOT_FULLY_SEARCHED", **MessageToDict(answer), **origin, "time": time.time_ns()}
+                    yield {**MessageToDict(answer), **origin, "time": time.time_ns()}
                 give_up_at = time.monotonic() + GIVE_UP_S
         except grpc.RpcError as error:
             pause_or_raise(error, give_up_at)

@@ -26,8 +26,6 @@ const IDLE_ACKNOWLEDGE_INTERVAL: Duration = Duration::from_secs(30);
 
 /// A first copy commits after this many alerts.
 const EXPORT_COMMIT_ALERTS: usize = 1000;
-/// A replay opens its watch again after this time. Before 0.3.0, a busy feed sends a progress mark only at its start.
-const PROGRESS_WAIT: Duration = Duration::from_secs(10);
 
 type Step<T, S> = Result<T, CopyError<<S as Storage>::Error>>;
 
@@ -230,7 +228,6 @@ impl<S: Storage> NationalCopy<S> {
     /// Applies the feed within the open transaction, because a resumed export may hold alerts that ended long ago.
     /// Returns the time until which the copy is complete, or `None` if the feed demands a new export.
     async fn replay(&mut self, client: &AlertClient, status: &mut Status) -> Step<Option<Timestamp>, S> {
-        let mut opened_at = Instant::now();
         let mut feed = client.watch(pb::WatchRequest { cursor: status.cursor.clone(), ..Default::default() });
         while let Some(message) = feed.next().await.transpose()? {
             match message.item {
@@ -238,10 +235,6 @@ impl<S: Storage> NationalCopy<S> {
                     for event in events.events {
                         self.apply(&event).await?;
                         status.cursor = event.cursor;
-                    }
-                    if opened_at.elapsed() > PROGRESS_WAIT {
-                        feed = client.watch(pb::WatchRequest { cursor: status.cursor.clone(), ..Default::default() });
-                        opened_at = Instant::now();
                     }
                 }
                 Some(Item::Progress(progress)) if progress.as_of.is_some() => return Ok(progress.as_of),

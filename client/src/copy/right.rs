@@ -2,7 +2,6 @@
 
 use alert_proto::v1 as pb;
 use tokio::time::sleep;
-use tonic::Code;
 
 use super::{CopyError, End, Event, NationalCopy, PAUSE, State, Status, Step, Storage, bind_cluster};
 use crate::Error;
@@ -31,8 +30,8 @@ impl<S: Storage> NationalCopy<S> {
         self.catch_up().await
     }
 
-    /// A new copy stores its id first, so that a crash leaves no registration without a copy. A copy of an earlier
-    /// release stays unnamed until the store has its id.
+    /// A new copy stores its id first, so that a crash leaves no registration without a copy. A stored copy
+    /// without an id stays unnamed until the store has its id.
     pub(super) async fn register(&mut self, mut status: Status) -> Step<Option<End>, S> {
         let was_unnamed = !status.cluster.is_empty();
         if status.copy_id.is_empty() {
@@ -43,29 +42,12 @@ impl<S: Storage> NationalCopy<S> {
         }
         let request = pb::RegisterCopyRequest { context: None, copy_id: status.copy_id.clone(), was_unnamed };
         self.export_token.clear();
-        match self.client.register_copy(request).await {
-            Err(error) if error.grpc == Code::Unimplemented && was_unnamed => status = self.status().await?,
-            Err(error) if error.grpc == Code::Unimplemented => status.copy_id.clear(),
-            response => {
-                let response = response?;
-                bind_cluster(&mut status.clone(), &response.answer)?;
-                self.export_token = response.export_token;
-            }
-        }
+        let response = self.client.register_copy(request).await?;
+        bind_cluster(&mut status.clone(), &response.answer)?;
+        self.export_token = response.export_token;
         self.set_status(&status).await?;
         self.is_registered = true;
         Ok(None)
-    }
-
-    async fn prove(&mut self, copy_id: &str, proof: pb::PurgeProof) -> Result<(), Error> {
-        let proof = Some(proof);
-        let request = pb::ConfirmCopyPurgeRequest { copy: copy_id.into(), proof: proof.clone(), ..Default::default() };
-        match self.client.confirm_copy_purge(request).await {
-            Err(error) if error.grpc == Code::Unimplemented => {
-                self.client.confirm_purge(pb::ConfirmPurgeRequest { proof, context: None }).await.map(drop)
-            }
-            response => response.map(drop),
-        }
     }
 
     /// Locks the copy, then asks whether it must be purged. An error alone never deletes anything.
@@ -118,7 +100,10 @@ impl<S: Storage> NationalCopy<S> {
             let (stated_by, contents_hash) = (self.client.defaults().officer_ref.clone(), status.purged_hash.clone());
             let proof = pb::PurgeProof { statement, stated_by, stated_at: None, contents_hash };
             if !status.agreement.is_empty() {
-                self.prove(&status.copy_id, proof).await?;
+                let (copy, proof) = (status.copy_id.clone(), Some(proof));
+                self.client
+                    .confirm_copy_purge(pb::ConfirmCopyPurgeRequest { copy, proof, ..Default::default() })
+                    .await?;
             }
             status.state = State::Purged;
             self.set_status(&status).await?;

@@ -1,18 +1,11 @@
 //! Sends concurrent calls over one long-lived stream per connection. See `multiplex.proto` for the protocol.
 //!
 //! A call never waits for the stream to open: it goes as a unary call, and the node's response starts the stream. So
-//! connection and certificate errors come from the unary path alone, and a node without the stream needs no special
-//! case.
+//! connection and certificate errors come from the unary path alone.
 
 mod queue;
 
-use std::{
-    io,
-    sync::{
-        Arc,
-        atomic::{AtomicU64, Ordering},
-    },
-};
+use std::sync::Arc;
 
 use alert_proto::{
     TraceContext,
@@ -27,32 +20,23 @@ use tokio::{
     task::AbortHandle,
     time::{Instant, timeout},
 };
-use tonic::{Code, Status, Streaming, transport::Channel};
+use tonic::{Status, Streaming, transport::Channel};
 use tracing::debug;
 
 use self::queue::{CallQueue, End};
 pub(crate) use self::queue::{Outcome, PendingCall};
-use crate::{
-    call::AnyCall,
-    codes,
-    connector::{BoxFuture, Connector, Io},
-    error::Error,
-    limits, metric,
-};
+use crate::{call::AnyCall, codes, error::Error, limits, metric};
 
 /// One connection to a node, with its stream. Dropping it closes the stream.
 pub(crate) struct Connection {
     channel: Channel,
-    /// `None` if multiplexing is switched off.
-    connects: Option<Arc<CountingConnector>>,
+    multiplexes: bool,
     stream: Mutex<Option<Stream>>,
 }
 
 struct Stream {
     queue: Arc<CallQueue>,
     reader: AbortHandle,
-    /// The node's count of connections when the stream was started.
-    connects: u64,
 }
 
 impl Drop for Stream {
@@ -62,8 +46,8 @@ impl Drop for Stream {
 }
 
 impl Connection {
-    pub fn new(channel: Channel, connects: Option<Arc<CountingConnector>>) -> Self {
-        Self { channel, connects, stream: Mutex::default() }
+    pub fn new(channel: Channel, multiplexes: bool) -> Self {
+        Self { channel, multiplexes, stream: Mutex::default() }
     }
 
     pub fn channel(&self) -> Channel {
@@ -78,19 +62,19 @@ impl Connection {
 
     /// Starts the stream in the background, unless it is running or was refused.
     pub fn start_stream(&self) {
-        let Some(connects) = self.connects.as_ref().map(|connector| connector.count()) else { return };
+        if !self.multiplexes {
+            return;
+        }
         let mut stream = self.stream.lock();
         let may_start = stream.as_ref().is_none_or(|old| match old.queue.end() {
             None => false,
             Some(End::Closed) => true,
             Some(End::Refused(at)) => at.elapsed() >= limits::MULTIPLEX_REOPEN_PAUSE,
-            // An upgraded node has restarted, so it is reached over a new connection.
-            Some(End::Unsupported) => old.connects != connects,
         });
         if may_start {
             let queue = Arc::new(CallQueue::default());
             let reader = tokio::spawn(Reader(queue.clone()).run(self.channel())).abort_handle();
-            *stream = Some(Stream { queue, reader, connects });
+            *stream = Some(Stream { queue, reader });
         }
     }
 }
@@ -105,9 +89,7 @@ impl Reader {
             Ok(frames) => frames,
             Err(status) => {
                 debug!(%status, "failed to open the multiplexed stream; sending unary calls");
-                let is_unknown = status.code() == Code::Unimplemented;
-                let end = if is_unknown { End::Unsupported } else { End::Refused(Instant::now()) };
-                return self.0.close(end, &Error::stream_broken(status.message()));
+                return self.0.close(End::Refused(Instant::now()), &Error::stream_broken(status.message()));
             }
         };
         let error = loop {
@@ -138,28 +120,5 @@ impl Reader {
 impl Drop for Reader {
     fn drop(&mut self) {
         self.0.close(End::Closed, &Error::stream_broken("its task was stopped"));
-    }
-}
-
-/// Counts the connections opened to one node. A channel reconnects without telling its user.
-pub(crate) struct CountingConnector {
-    inner: Arc<dyn Connector>,
-    count: AtomicU64,
-}
-
-impl CountingConnector {
-    pub fn new(inner: Arc<dyn Connector>) -> Self {
-        Self { inner, count: AtomicU64::new(0) }
-    }
-
-    pub fn count(&self) -> u64 {
-        self.count.load(Ordering::Relaxed)
-    }
-}
-
-impl Connector for CountingConnector {
-    fn connect(&self, address: &str) -> BoxFuture<io::Result<Box<dyn Io>>> {
-        self.count.fetch_add(1, Ordering::Relaxed);
-        self.inner.connect(address)
     }
 }

@@ -34,8 +34,6 @@ pub(super) enum End {
     Closed,
     /// It failed to open at this time.
     Refused(Instant),
-    /// The node's release does not have it.
-    Unsupported,
 }
 
 #[derive(Default)]

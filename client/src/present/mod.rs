@@ -14,16 +14,14 @@ mod words;
 
 use alert_proto::{Findings, OlderData, v1 as pb};
 
-#[doc(hidden)]
-pub use self::words::wrap;
 pub use self::{
     candidate::{candidate, candidate_sheet},
     details::summary,
     escape::{escaped, harmless, one_line},
     record::{link, record, record_sheet, subject},
     sheet::{Row, Sheet},
-    verdict::{Verdict, verdict},
-    words::{country, date, fault, name, party, time},
+    verdict::Verdict,
+    words::{country, date, fault, name, party, time, wrap},
 };
 use crate::BatchAnswer;
 

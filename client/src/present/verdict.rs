@@ -79,21 +79,6 @@ impl From<&BatchAnswer> for Verdict {
     }
 }
 
-/// Derives the verdict from the sources alone. Prefer `Verdict::from(&response)`, which also covers a lost quorum.
-///
-/// ```
-/// use alert_client::{pb, present};
-/// let source = |status: pb::SourceStatus| pb::SourceAnswer { source: "UK".into(), status: status as i32, ..Default::default() };
-/// assert!(present::verdict(&[source(pb::SourceStatus::Complete)]).is_complete());
-/// assert!(!present::verdict(&[source(pb::SourceStatus::TimedOut)]).is_complete());
-/// assert!(!present::verdict(&[]).is_complete(), "no source was searched");
-/// let left_out = pb::SourceAnswer { coincidences: 2, ..source(pb::SourceStatus::Complete) };
-/// assert!(present::verdict(&[left_out]).to_string().starts_with("NO HIT, BUT PERSONS LEFT OUT: "));
-/// ```
-pub fn verdict(sources: &[pb::SourceAnswer]) -> Verdict {
-    of_response(sources, None)
-}
-
 pub(super) fn of_response(sources: &[pb::SourceAnswer], context: Option<&pb::AnswerContext>) -> Verdict {
     with_sources(Findings::of(sources, context), sources)
 }
@@ -153,6 +138,10 @@ impl fmt::Display for Verdict {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn verdict(sources: &[pb::SourceAnswer]) -> Verdict {
+        of_response(sources, None)
+    }
 
     fn source(name: &str, status: pb::SourceStatus, candidates: usize) -> pb::SourceAnswer {
         pb::SourceAnswer {

@@ -225,7 +225,7 @@ mod tests {
         assert_eq!(unconfirmed(&all[..1], &stray.1), Seeds::Agree);
         assert!(matches!(unconfirmed(&all[..2], &stray.1), Seeds::Disagree(_)), "a slow seed contradicts the only one");
         assert_eq!(unconfirmed(&all, &real.1), Seeds::Agree, "a majority settles it");
-        let old_release = [real, ("c", cluster(&[]))];
-        assert_eq!(judge(&old_release, 3, false, None, false).0, Seeds::Agree);
+        let unknown_lineage = [real, ("c", cluster(&[]))];
+        assert_eq!(judge(&unknown_lineage, 3, false, None, false).0, Seeds::Agree);
     }
 }

@@ -23,9 +23,9 @@ use super::{
     standing::{Favour, Standing, Trouble},
 };
 use crate::{
-    connector::ConnectService,
+    connector::{ConnectService, CountingConnector},
     limits, metric,
-    multiplex::{Connection, CountingConnector},
+    multiplex::Connection,
 };
 
 /// Separates a path's number from the address of its gateway.
@@ -185,8 +185,7 @@ impl Node {
         let mut channels = pool.lock();
         if channels.is_empty() {
             let count = self.settings.connections_per_node.clamp(1, limits::CONNECTIONS_PER_NODE_MAX);
-            let connects = self.settings.multiplexes.then(|| self.connects.clone());
-            channels.extend((0..count).map(|_| Arc::new(Connection::new(self.open(), connects.clone()))));
+            channels.extend((0..count).map(|_| Arc::new(Connection::new(self.open(), self.settings.multiplexes))));
         }
         channels[self.next.fetch_add(1, Ordering::Relaxed) % channels.len()].clone()
     }

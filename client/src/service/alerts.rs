@@ -11,11 +11,11 @@ calls! {
     write create(CreateRequest) -> WriteResponse;
     /// Replaces an alert's content sections. Fails with `VERSION_CONFLICT` if `expected_version` is not current.
     write update(UpdateRequest) -> WriteResponse;
-    /// Stores an update as a draft with an id of its own, to be submitted and approved. Needs feature version 5.
+    /// Stores an update as a draft with an id of its own, to be submitted and approved.
     write draft_change(DraftChangeRequest) -> WriteResponse;
     /// Returns the categories in which a new alert, or a change of subject or action, needs two officers.
     read approval_rule(GetApprovalRuleRequest) -> ApprovalRule;
-    /// Replaces those categories. Needs feature version 5.
+    /// Replaces those categories.
     write put_approval_rule(PutApprovalRuleRequest) -> ApprovalRule;
     /// Submits a draft for review.
     write submit(SubmitRequest) -> WriteResponse;
@@ -27,7 +27,7 @@ calls! {
     write extend(ExtendRequest) -> WriteResponse;
     /// Suspends, blocks or flags an alert, in some territories or in all.
     write restrict(RestrictRequest) -> WriteResponse;
-    /// Returns a page of your restricted alerts, including ended and erased ones. Needs feature version 5.
+    /// Returns a page of your restricted alerts, including ended and erased ones.
     read restrictions(ListRestrictionsRequest) -> RestrictedAlerts;
     /// Lifts a restriction.
     write lift_restriction(LiftRestrictionRequest) -> WriteResponse;

@@ -17,7 +17,7 @@ calls! {
     scan hits_of_undo(HitsOfUndoRequest) -> AlertsWithHits;
     /// Says what alerts were before an import or sync.
     read before_run(BeforeRunRequest) -> AlertsBeforeRun;
-    /// Returns one alert to the content of an earlier version. Needs feature version 5.
+    /// Returns one alert to the content of an earlier version.
     write revert(RevertRequest) -> WriteResponse;
     /// Returns the limit on large changes.
     read change_limit(GetChangeLimitRequest) -> ChangeLimit;

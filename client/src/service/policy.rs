@@ -19,7 +19,7 @@ calls! {
     scan agreement_report(AgreementReportRequest) -> AgreementReport;
     /// Counts a partner's requests in one node's audit log; select the node with [`at_node`](Self::at_node).
     ask agreement_usage(AgreementUsageRequest) -> AgreementUsage;
-    /// Sets an agreement's daily quota for the whole cluster. Needs feature version 4.
+    /// Sets an agreement's daily quota for the whole cluster.
     write put_cluster_quota(PutClusterQuotaRequest) -> ClusterQuotaResponse;
     /// Returns that quota and its use.
     read cluster_quota(GetClusterQuotaRequest) -> ClusterQuotaResponse;

@@ -1,12 +1,12 @@
-//! Calls for sites. Releases before 0.5.0 return UNIMPLEMENTED.
+//! Calls for sites.
 
 use crate::call::calls;
 
 calls! {
     /// Lists the sites with their settings, and the searches of older data that could not be checked again.
     read sites(ListSitesRequest) -> Sites;
-    /// Sets the maximum age of the data that a site may search. Needs the role "policy", and feature version 5.
+    /// Sets the maximum age of the data that a site may search. Needs the role "policy".
     write put_max_age(PutMaxAgeRequest) -> Sites;
-    /// Takes a site out of leadership, or ends that. Needs the role "operator", and feature version 5.
+    /// Takes a site out of leadership, or ends that. Needs the role "operator".
     write drain_site(DrainSiteRequest) -> Sites;
 }

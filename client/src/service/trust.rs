@@ -10,19 +10,19 @@ calls! {
 }
 
 calls! {
-    /// Returns the identity that the nodes give this client's certificate. Releases before 0.5.0 return UNIMPLEMENTED.
+    /// Returns the identity that the nodes give this client's certificate.
     ask who_am_i(WhoAmIRequest) -> CallerIdentity;
     /// Lists the callers that operators have added.
     read added_callers(ListCallersRequest) -> AddedCallers;
     /// Says what [`put_caller`](Self::put_caller) would do.
     read preview_caller(PreviewCallerRequest) -> CallerChange;
-    /// Adds, changes or removes a caller. Needs feature version 5.
+    /// Adds, changes or removes a caller.
     write put_caller(PutCallerRequest) -> CallerChange;
     /// Returns the officer policy that the cluster stores.
     read officer_policy(GetOfficerPolicyRequest) -> StoredOfficerPolicy;
     /// Says what [`put_officer_policy`](Self::put_officer_policy) would do.
     read preview_officer_policy(PreviewOfficerPolicyRequest) -> OfficerPolicyChange;
-    /// Replaces or removes that policy. Needs feature version 5.
+    /// Replaces or removes that policy.
     write put_officer_policy(PutOfficerPolicyRequest) -> OfficerPolicyChange;
     /// Lists everything that expires, as one node knows it; select the node with [`at_node`](Self::at_node).
     ask expiries(ListExpiriesRequest) -> Expiries;

@@ -114,7 +114,7 @@ async fn an_alert_is_put_shown_listed_updated_and_cancelled() {
     assert_eq!(unsaid.code, 2);
     assert!(unsaid.talk.contains("--expected-version"), "{}", unsaid.talk);
     let draft = desk.run(&["put", &file, "--expected-version", "1", "--draft"]).await;
-    assert!(draft.code != 0 && draft.talk.contains("finish the upgrade"), "an older node: {}", draft.talk);
+    assert!(draft.code != 0 && draft.talk.contains("finish the upgrade"), "the fake lacks the call: {}", draft.talk);
     let new = desk.write("new.json", &json::to_string(&passport("2", 1)));
     let versioned = desk.run(&["put", &new, "--expected-version", "1"]).await;
     assert!(versioned.code == 2 && versioned.talk.contains("--expected-version"), "{}", versioned.talk);
@@ -464,6 +464,41 @@ async fn what_is_not_well_with_a_node_that_serves_stands_below_the_status_and_in
     assert!(whole.data.contains(below), "{}", whole.data);
     for (id, code) in [(1, 0), (2, 5)] {
         assert_eq!(desk.run(&["status", "--node", &desk.cluster.address(id)]).await.code, code, "node {id}");
+    }
+}
+
+#[tokio::test]
+async fn the_status_has_the_same_verdict_in_json_in_text_and_in_the_exit_code() {
+    let desk = Desk::new().await;
+    let expect = async |options: &[&str], verdict: &str, code, reasons: &[&str]| {
+        let text = desk.run(&[&["status"], options].concat()).await;
+        let program = desk.run(&[&["status", "-o", "json"], options].concat()).await;
+        assert!(options.contains(&"--node") || text.data.starts_with(&format!("{verdict}: ")), "{}", text.data);
+        assert_eq!((text.code, program.code), (code, code), "{}", text.talk);
+        assert_eq!((&program.json()["verdict"], &program.json()["reasons"]), (&verdict.into(), &reasons.into()));
+    };
+    let check = |ok, detail: &str| vec![pb::Check { name: "backup".into(), ok, detail: detail.into() }];
+    expect(&["--strict"], "HEALTHY", 0, &[]).await;
+    desk.cluster.behave(2, |node| node.checks = check(true, "warning: there is none"));
+    expect(&[], "HEALTHY", 0, &[]).await;
+    expect(&["--strict"], "DEGRADED", 5, &["the check backup warns on node-2: there is none"]).await;
+    desk.cluster.behave(2, |node| node.checks = check(false, "it is damaged"));
+    let failing = "the check backup fails on node-2: it is damaged";
+    expect(&["--node", &desk.cluster.address(1)], "HEALTHY", 0, &[]).await;
+    expect(&["--node", &desk.cluster.address(2)], "DEGRADED", 5, &[failing]).await;
+    desk.cluster.behave(3, |node| node.is_down = true);
+    expect(&["--deadline", "1s"], "DEGRADED", 5, &["there is no status from node-3", failing]).await;
+}
+
+#[tokio::test]
+async fn a_call_that_the_node_lacks_is_an_error_and_never_an_empty_result() {
+    let desk = Desk::new().await;
+    for command in
+        ["hit list", "undo 0190a7c8-0000-7000-8000-000000000001", "audit who-saw 0190a7c8-0000-7000-8000-000000000001"]
+    {
+        let ran = desk.run(&Vec::from_iter(command.split(' '))).await;
+        assert_eq!((ran.code, ran.data.as_str()), (1, ""), "{command}: {}", ran.talk);
+        assert!(ran.talk.contains("does not have this call"), "{command}: {}", ran.talk);
     }
 }
 

@@ -123,28 +123,6 @@ async fn multiplexing_can_be_switched_off() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_node_without_the_stream_gets_unary_calls_until_a_reconnect() {
-    let cluster = FakeCluster::in_memory(1);
-    cluster.behave(1, |node| node.refuses_multiplexing = Some(Status::unimplemented("")));
-    let relay = Relay::to(&cluster);
-    let client = connected(cluster.builder().connector(relay.clone())).await;
-    for _ in 0..3 {
-        search(&client).await.unwrap();
-        sleep(limits::MULTIPLEX_REOPEN_PAUSE).await;
-    }
-    assert_eq!(cluster.state().calls.len(), 4, "no call was repeated");
-    assert_eq!(cluster.state().streams_requested, 1);
-
-    cluster.behave(1, |node| node.refuses_multiplexing = None);
-    relay.cut();
-    for _ in 0..2 {
-        settle().await;
-        search(&client).await.unwrap();
-    }
-    assert_eq!(frames(&cluster), [1]);
-}
-
-#[tokio::test(start_paused = true)]
 async fn a_refused_stream_is_tried_again_after_a_pause() {
     let cluster = FakeCluster::in_memory(1);
     cluster.behave(1, |node| node.refuses_multiplexing = Some(Status::unavailable("")));

@@ -17,9 +17,6 @@ pub const AUDITOR: &str = "auditor";
 /// Keeps agreements and rules.
 pub const POLICY: &str = "policy";
 
-/// The roles of release 0.2.0. See [`KNOWN`].
-pub const ALL: [&str; 8] = [NODE, OPERATOR, BUREAU, SEARCH, SEARCH_OPEN, PARTNER, AUDITOR, POLICY];
-
 /// The default home country. Only callers of the home country have roles other than partner.
 pub const HOME_COUNTRY: &str = "GB";
 

@@ -100,7 +100,7 @@ async fn flights(officer: &AlertClient) -> anyhow::Result<Vec<Duration>> {
         let answers: Vec<_> =
             officer.search_batch(BatchOptions::default(), stream::iter(queries)).try_collect().await?;
         times.push(began.elapsed());
-        for verdict in answers.iter().map(|it| present::verdict(&it.answer.sources)) {
+        for verdict in answers.iter().map(present::Verdict::from) {
             ensure!(verdict.is_complete(), "{verdict}");
         }
     }

@@ -26,7 +26,7 @@ pub(super) async fn search_abroad(cluster: &LocalCluster, stage: &mut Stage) -> 
     stage.line(&format!("> the United Kingdom searches: document number {PASSPORT}"));
     let answer = wait_until("a complete search of both sources", LIMIT, || async {
         let answer = officer.search(pb::SearchRequest::new(pb::Query::document(PASSPORT))).await?;
-        Ok(present::verdict(&answer.sources).is_complete().then_some(answer))
+        Ok(present::Verdict::from(&answer).is_complete().then_some(answer))
     })
     .await?;
     stage.block(&present::search(&answer));
@@ -39,7 +39,7 @@ pub(super) async fn search_abroad(cluster: &LocalCluster, stage: &mut Stage) -> 
     stage.line("> the adapter is killed, and the United Kingdom searches for a person with no alert");
     let answer = officer.search(pb::SearchRequest::new(known::no_hit())).await?;
     stage.block(&present::search(&answer));
-    ensure!(!present::verdict(&answer.sources).is_complete(), "a source was down, but the search counts as complete");
+    ensure!(!present::Verdict::from(&answer).is_complete(), "a source was down, but the search counts as complete");
     stand_ins.disconnect(cluster).await?;
     super::exchange::with(cluster, &stand_ins.partner, stage).await
 }

@@ -91,7 +91,7 @@ pub(super) async fn ask(cluster: &LocalCluster, stage: &mut Stage) -> anyhow::Re
 
 /// The demo promises these answers.
 fn judge(question: &Question, answer: &pb::SearchResponse) -> anyhow::Result<()> {
-    let verdict = present::verdict(&answer.sources);
+    let verdict = present::Verdict::from(answer);
     if !verdict.is_complete() {
         bail!("'{}' was not fully searched: {verdict}", question.scene);
     }

@@ -200,9 +200,6 @@ impl Coverage {
             say("No node was asked, so a log that these archives lack may not be reported.");
         }
         let assessment = self.assess();
-        if assessment.has_silent_node {
-            say("warning: nodes of release 0.1.0 do not report missing records; upgrade them");
-        }
         assessment.gaps.iter().for_each(|(gap, acceptance)| self.explain(gap, acceptance.as_ref()).say());
         if assessment.has_unaccepted_gap() { Exit::Partial } else { Exit::Ok }
     }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use alert_client::pb;
 
-use crate::{App, command::exchange::if_supported, output::say};
+use crate::{App, output::say};
 
 /// The most alerts, and the most officers, that one call describes.
 const NAMES_MAX: usize = 1000;
@@ -32,12 +32,10 @@ pub struct Names {
 /// Reads the node's own state, so that it needs no quorum. The description is empty if the call fails.
 pub async fn describe(app: &App, request: pb::DescribeAuditRequest) -> pb::AuditDescription {
     let read = Some(pb::ReadOptions { level: pb::ReadLevel::Local.into(), ..Default::default() });
-    if_supported(app.client.describe_audit(pb::DescribeAuditRequest { read, ..request }).await).unwrap_or_else(
-        |error| {
-            say(format_args!("warning: failed to look up names and accepted gaps: {error}"));
-            Default::default()
-        },
-    )
+    app.client.describe_audit(pb::DescribeAuditRequest { read, ..request }).await.unwrap_or_else(|error| {
+        say(format_args!("warning: failed to look up names and accepted gaps: {error}"));
+        Default::default()
+    })
 }
 
 impl Names {

@@ -36,12 +36,7 @@ pub struct Query {
 }
 
 enum Log {
-    /// `is_basic`: it is asked through the calls of earlier releases.
-    Node {
-        address: String,
-        pages: Pages<pb::AuditRecords>,
-        is_basic: bool,
-    },
+    Node { address: String, pages: Pages<pb::AuditRecords> },
     Archive(Box<Scan>),
 }
 
@@ -50,28 +45,16 @@ fn time_of(record: &pb::AuditRecord) -> u64 {
 }
 
 impl Query {
-    fn at_node(&self, client: &AlertClient, address: String, is_basic: bool) -> Log {
+    fn at_node(&self, client: &AlertClient, address: String) -> Log {
         let (client, page_size) = (client.at_node(&address), PAGE_RECORDS);
-        let pb::FindAuditRequest { context, filter, from, until, .. } = self.request.clone();
-        let pb::AuditFilter { alert_id, caller, .. } = filter.unwrap_or_default();
-        let pages = if !is_basic {
-            client.pages(pb::FindAuditRequest { page_size, ..self.request.clone() })
-        } else if alert_id.is_empty() {
-            let caller = self.receipt.is_none().then(|| caller.unwrap_or_default());
-            let receipt = self.receipt.clone().unwrap_or_default();
-            client.pages(pb::WhatDidAskRequest {
-                context,
-                caller,
-                receipt,
-                from,
-                until,
-                page_size,
-                page_token: Vec::new(),
-            })
-        } else {
-            client.pages(pb::WhoSawRequest { context, alert_id, from, until, page_size, page_token: Vec::new() })
+        let pages = match self.receipt.clone() {
+            None => client.pages(pb::FindAuditRequest { page_size, ..self.request.clone() }),
+            Some(receipt) => {
+                let pb::FindAuditRequest { context, from, until, .. } = self.request.clone();
+                client.pages(pb::WhatDidAskRequest { context, receipt, from, until, page_size, ..Default::default() })
+            }
         };
-        Log::Node { address, pages, is_basic }
+        Log::Node { address, pages }
     }
 
     /// Passes one record for each request to `visit`, oldest first. Without `app`, only the archives are read. A node that
@@ -118,7 +101,7 @@ impl Query {
         if let Some(app) = app {
             for (address, responded) in nodes::probe(app, &self.skipped).await? {
                 match responded {
-                    Ok(()) => logs.push((None, self.at_node(&app.client, address, self.receipt.is_some()))),
+                    Ok(()) => logs.push((None, self.at_node(&app.client, address))),
                     Err(error) => unheard.push((address, Failure::from(error))),
                 }
             }
@@ -130,7 +113,7 @@ impl Query {
             .and_then(Wanted::of_receipt)
             .unwrap_or_else(|| Wanted::new(filter.clone(), &coverage));
         let mut scans = Scans::new(&self.archives, wanted);
-        // A rejected write no longer names the alert that its intent named, and older nodes know fewer terms.
+        // A rejected write no longer names the alert that its intent named.
         let mut pass_on =
             |records| merge_attempts(records).into_iter().filter(|it| filter.matches(it)).try_for_each(&mut visit);
         let mut pending = Pending::default();
@@ -144,18 +127,13 @@ impl Query {
             }
             let Some(oldest) = (0..logs.len()).min_by_key(|place| logs[*place].0) else { break };
             let (reached_ms, log) = &mut logs[oldest];
-            let records = match (&mut *log, app) {
-                (Log::Archive(scan), _) => scan.next_block()?,
-                (Log::Node { .. }, None) => None,
-                (Log::Node { address, pages, is_basic }, Some(app)) => match pages.next().await {
+            let records = match log {
+                Log::Archive(scan) => scan.next_block()?,
+                Log::Node { address, pages } => match pages.next().await {
                     None => None,
                     Some(Ok(page)) => {
                         coverage.facts.add_node(page.coverage);
                         Some(page.records)
-                    }
-                    Some(Err(error)) if error.grpc == tonic::Code::Unimplemented && !*is_basic => {
-                        *log = self.at_node(&app.client, address.clone(), true);
-                        continue;
                     }
                     Some(Err(error)) => {
                         unheard.push((address.clone(), Failure::from(error)));

@@ -2,44 +2,28 @@
 
 use alert_base::time::from_ms;
 use alert_client::{StreamExt, pb};
-use tonic::Code;
 
 use super::{nodes, query::Query};
 use crate::{
     App,
-    command::exchange::if_supported,
     exit::{Exit, Failure},
     output::say,
 };
 
 /// Fails unless the store or a log knows the alert.
 async fn check_id(evidence: Query, app: Option<&App>, alert_id: &str) -> Result<(), Failure> {
-    if let Some(app) = app {
-        let alerts = vec![pb::AuditDisclosure { alert_id: alert_id.into(), ..Default::default() }];
-        let request = pb::RecogniseAlertsRequest { context: evidence.request.context.clone(), read: None, alerts };
-        match if_supported(app.client.recognise_alerts(request).await)?.known[..] {
-            [true] => return Ok(()),
-            [false]
-                if has_record(
-                    evidence,
-                    Some(app),
-                    pb::AuditFilter { alert_id: alert_id.into(), ..Default::default() },
-                )
-                .await? =>
-            {
-                return Ok(());
-            }
-            [false] => {
-                return Err(Failure {
-                    exit: Exit::NotFound,
-                    message: format!("the store has no alert {alert_id}, and no audit record that was read names it"),
-                });
-            }
-            _ => {}
-        }
+    let Some(app) = app else {
+        say("No record has this id. With --offline, it cannot be checked.");
+        return Ok(());
+    };
+    let alerts = vec![pb::AuditDisclosure { alert_id: alert_id.into(), ..Default::default() }];
+    let request = pb::RecogniseAlertsRequest { context: evidence.request.context.clone(), read: None, alerts };
+    let filter = pb::AuditFilter { alert_id: alert_id.into(), ..Default::default() };
+    if app.client.recognise_alerts(request).await?.known == [true] || has_record(evidence, Some(app), filter).await? {
+        return Ok(());
     }
-    say("No record has this id. Without a node of 0.4.0 or later, it cannot be checked.");
-    Ok(())
+    let message = format!("the store has no alert {alert_id}, and no audit record that was read names it");
+    Err(Failure { exit: Exit::NotFound, message })
 }
 
 /// For SOURCE:ID, fails unless SOURCE is a live source now, or the logs show that it was one.
@@ -54,8 +38,6 @@ pub async fn check(query: &Query, app: Option<&App>) -> Result<(), Failure> {
         for (address, _) in nodes::probe(app, &query.skipped).await? {
             match confirm(app, &address, &query.request).await {
                 Ok(()) => return Ok(()),
-                // Such a node has no filter by source either, and would send its whole log.
-                Err(error) if error.grpc == Code::Unimplemented => evidence.skipped.push(address),
                 Err(error) => refusal = Some(error),
             }
         }
@@ -64,14 +46,13 @@ pub async fn check(query: &Query, app: Option<&App>) -> Result<(), Failure> {
         let is_former = has_record(evidence, app, pb::AuditFilter { source: source.into(), ..Default::default() });
         return if is_former.await? { Ok(()) } else { Err(refusal.into()) };
     }
-    // Archives and older nodes do not list the live sources, but they show whether the id is that of a stored alert.
+    // Archives do not list the live sources, but they show whether the id is that of a stored alert.
     if let Ok(id) = uuid::Uuid::parse_str(id)
         && has_record(query.clone(), app, pb::AuditFilter { alert_id: id.to_string(), ..Default::default() }).await?
     {
         return Err(Failure::usage(format!("{id} is a stored alert; give the UUID alone")));
     }
-    let limit = if app.is_some() { "nodes before 0.3.0" } else { "--offline" };
-    say(format_args!("No record has this id. With {limit}, the source name '{source}' cannot be checked."));
+    say(format_args!("No record has this id. With --offline, the source name '{source}' cannot be checked."));
     Ok(())
 }
 

@@ -41,7 +41,8 @@ impl Tables {
         let Self { defaults, renamed, ignored, sheets, layout, .. } = self;
         let defaults = [layout.unwrap_or_default().defaults(), defaults].concat();
         let today = civil_date(jiff::Timestamp::now().as_millisecond().try_into().unwrap_or_default());
-        let owner = app.identity().await?.map(|it| (it.country, it.authority));
+        let caller = app.identity().await?;
+        let owner = Some((caller.country, caller.authority));
         Ok(Options { defaults, renamed, ignored, sheets, owner, today })
     }
 }

@@ -140,9 +140,6 @@ pub async fn submit(kind: Kind, console: &Console<'_>, mut form: Form) -> Page {
     };
     let officers = records.iter().map(Officer::of).collect();
     let names = Names::look_up(console.app, query.request.context, alert_ids, officers).await;
-    if assessment.has_silent_node {
-        gaps.push("nodes of release 0.1.0 do not report missing records".to_owned());
-    }
     if total > ROWS_MAX {
         gaps.push(format!("only the newest {ROWS_MAX} are shown: narrow the period"));
     }

@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use maud::{Markup, html};
 
 use crate::{
-    command::{exchange::if_supported, sources::age},
+    command::sources::age,
     console::{
         Console,
         form::Form,
@@ -76,7 +76,7 @@ async fn load(client: &AlertClient, now_s: i64) -> Result<(pb::Inbox, Deliveries
     let mut request = pb::ListRecentHitsRequest { from, ..Default::default() };
     let mut answered = Vec::new();
     loop {
-        let page = if_supported(client.recent_hits(request.clone()).await)?;
+        let page = client.recent_hits(request.clone()).await?;
         answered.extend(page.hits.into_iter().filter(|hit| hit.answered_at.is_some()));
         answered.drain(..answered.len().saturating_sub(ROWS_MAX));
         request.page_token = page.next_page_token;

@@ -44,7 +44,7 @@ pub async fn agreements(console: &Console<'_>) -> Page {
                     Err(error) => panel::failure("The partner's hits could not be counted", error),
                 };
                 let request = pb::GetClusterQuotaRequest { agreement_id: listed.id.clone(), ..Default::default() };
-                let quota = match crate::command::exchange::if_supported(client.cluster_quota(request).await) {
+                let quota = match client.cluster_quota(request).await {
                     Ok(quota) => html! { p { (crate::command::agreement::cluster_quota(&quota)) } },
                     Err(error) => panel::failure("The quota for the whole cluster could not be fetched", error),
                 };
@@ -137,7 +137,7 @@ pub async fn sources(console: &Console<'_>) -> Page {
         Ok(response) => source_ages(&response),
         Err(error) => panel::failure("The sources could not be listed", error),
     };
-    let followed = match exchange::if_supported(console.app.client.exchange(Default::default()).await) {
+    let followed = match console.app.client.exchange(Default::default()).await {
         Ok(response) if response.followed.is_empty() => html! {},
         Ok(response) => {
             let rows = html! { @for it in &response.followed {
@@ -170,9 +170,7 @@ fn source_ages(response: &pb::ListSourcesResponse) -> Markup {
                 p { "Searches are incomplete until the authority runs " code { "alertctl sync" } "." }
             }))
         }
-        @if !response.is_enabled {
-            p { "Sources have no records until every node is upgraded and the upgrade is finalised." }
-        } @else if response.sources.is_empty() {
+        @if response.sources.is_empty() {
             p { "No synchronised list is visible to you." }
         } @else {
             (table("Synchronised lists", &head, rows))

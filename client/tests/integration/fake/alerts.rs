@@ -47,6 +47,12 @@ fn warnings(alert: &pb::Alert) -> Vec<pb::Fault> {
     parts.filter(|part| !part.text.contains(char::is_alphabetic)).map(warning).collect()
 }
 
+pub fn faults(alert: &pb::Alert) -> Vec<pb::Fault> {
+    let mut faults = warnings(alert);
+    faults.extend(alert.core.is_none().then(|| alert_base::fault::fault("core", "REQUIRED", "is missing")));
+    faults
+}
+
 impl Service {
     fn change(
         state: &mut State,
@@ -256,9 +262,7 @@ impl AlertService for Service {
     async fn validate(&self, request: Request<pb::ValidateRequest>) -> Result<Response<pb::ValidateResponse>, Status> {
         let request = request.into_inner();
         self.enter(Some(&request.context.unwrap_or_default())).await?;
-        let alert = request.alert.unwrap_or_default();
-        let mut faults = warnings(&alert);
-        faults.extend(alert.core.is_none().then(|| alert_base::fault::fault("core", "REQUIRED", "is missing")));
+        let faults = faults(&request.alert.unwrap_or_default());
         Ok(Response::new(pb::ValidateResponse { faults, ..Default::default() }))
     }
 

@@ -87,7 +87,7 @@ impl ClusterService for Service {
             alerts: state.alerts.len() as u64,
             members: members(&state),
             ready: true,
-            version: "0.1.0".into(),
+            version: "0.5.0".into(),
             checks: state.behaviours[&self.id].checks.clone(),
             ..Default::default()
         }))

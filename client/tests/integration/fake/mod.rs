@@ -3,6 +3,7 @@
 
 mod alerts;
 mod cluster;
+mod lookups;
 mod multiplex;
 mod node;
 mod search;

@@ -125,7 +125,7 @@ async fn greeted(mut stream: TcpStream) -> io::Result<TcpStream> {
 
 fn router(id: u64, state: Arc<Mutex<State>>) -> tonic::transport::server::Router {
     let service = Service { id, state };
-    Server::builder()
+    let router = Server::builder()
         .max_concurrent_streams(CALLS_PER_CONNECTION)
         .add_service(AlertServiceServer::new(service.clone()))
         .add_service(SearchServiceServer::new(service.clone()))
@@ -135,7 +135,8 @@ fn router(id: u64, state: Arc<Mutex<State>>) -> tonic::transport::server::Router
         .add_service(TopologyServiceServer::new(service.clone()))
         .add_service(AgreementServiceServer::new(service.clone()))
         .add_service(StatisticsServiceServer::new(service.clone()))
-        .add_service(AuditServiceServer::new(service))
+        .add_service(AuditServiceServer::new(service));
+    super::lookups::add(router, id)
 }
 
 /// All services of one node.

@@ -81,8 +81,7 @@ async fn sample_node(client: &AlertClient, member: pb::TopologyNode, earlier: Op
     let (status, diagnostics) = tokio::join!(admin.status_of(&member), diagnostics);
     // The address may lead to another node, which only the status reveals.
     let diagnostics = diagnostics.filter(|_| status.is_ok());
-    let health = diagnostics.as_ref().map_or("", |(diagnostics, _)| &diagnostics.health);
-    let failing_checks = status.as_ref().map(|status| failing_checks(status, health)).unwrap_or_default();
+    let failing_checks = Vec::from_iter(status.iter().flat_map(|it| &it.checks).filter(|check| !check.ok).cloned());
     let metrics = diagnostics.map(|(diagnostics, at)| (at, Metrics::parse(&diagnostics.metrics)));
     let readings = metrics.as_ref().zip(earlier.and_then(|earlier| earlier.metrics.as_ref()));
     let readings = readings.filter(|((now, _), (then, _))| *now - *then < PLOT_WINDOW);
@@ -91,17 +90,6 @@ async fn sample_node(client: &AlertClient, member: pb::TopologyNode, earlier: Op
     history.retain(|(at, _)| at.elapsed() < PLOT_WINDOW);
     history.push_back((Instant::now(), load));
     Node { member, status, failing_checks, metrics, history }
-}
-
-/// Before release 0.3.0 the checks of the process, such as its disks and certificate, are only in `health`.
-fn failing_checks(status: &pb::StatusResponse, health: &str) -> Vec<pb::Check> {
-    let mut failing = Vec::from_iter(status.checks.iter().filter(|check| !check.ok).cloned());
-    for (name, detail) in health.lines().filter_map(|line| line.strip_prefix("[FAILED] ")?.split_once(": ")) {
-        if failing.iter().all(|check| check.name != name) {
-            failing.push(pb::Check { name: name.to_owned(), ok: false, detail: detail.to_owned() });
-        }
-    }
-    failing
 }
 
 impl Sample {
