@@ -98,8 +98,8 @@ impl Text {
         let line = 1 + self.line_feeds.max(self.returns);
         self.state = match result {
             _ if nul.is_some() => State::Failed(format!(
-                "line {line} has a NUL character, as in binary data or in UTF-16 without a byte order mark: save the \
-                 file as UTF-8, or pass --encoding utf-16le or utf-16be"
+                "line {line} has a NUL character, as in binary data, padding or UTF-16 without a byte order mark: \
+                 save the file as UTF-8 without NULs, or pass --encoding utf-16le or utf-16be"
             )),
             DecoderResult::Malformed(..) => State::Failed(format!(
                 "line {line} is not {}: save the file as UTF-8, or pass --encoding with its encoding, such as \

@@ -100,7 +100,7 @@ impl Reader {
         Self { layout: Some(layout), ..self }
     }
 
-    /// Sets the encoding of text without a byte order mark. The default is the one that EDIFACT declares, or else UTF-8.
+    /// Sets the encoding of text without a byte order mark. The default is the one that EDIFACT declares, else UTF-8.
     #[must_use]
     pub fn with_encoding(self, encoding: Option<Encoding>) -> Self {
         Self { encoding, ..self }

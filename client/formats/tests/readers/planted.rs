@@ -21,7 +21,8 @@ const ROWS: [&str; 5] = [
     "Vantrey|Pim|30/10/2011|AB7654321|9 Mill End",
     "Harnwick|Edda|15/12/1966|AB1122334|9 Mill End",
 ];
-pub const PAXLST: &str = "UNB+UNOA:4+ZZ+UK+260804:0800+1'\nUNH+1+PAXLST:D:05B:UN:IATA'\nBGM+745'\nNAD+FL+++ORLEND:MAUD'\n\
+pub const PAXLST: &str = "\
+    UNB+UNOA:4+ZZ+UK+260804:0800+1'\nUNH+1+PAXLST:D:05B:UN:IATA'\nBGM+745'\nNAD+FL+++ORLEND:MAUD'\n\
     DTM+329:510822'\nDOC+P+AB1234567'\nNAD+FL+++ЩУРОВИН:ГЛЕБ'\nDTM+329:710615'\nNAT+2+FRA'\nDOC+P+ZX4410927'\n\
     CNT+42:2'\nUNT+11+1'\nUNZ+1+1'";
 pub const ZONES: &str = "P<SWEORLEND<<MAUD<<<<<<<<<<<<<<<<<<<<<<<<<<<\nAB12345670SWE5108220F3103080<<<<<<<<<<<<<<00\n\
