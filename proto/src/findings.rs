@@ -19,8 +19,8 @@ pub struct Findings {
 impl Findings {
     /// The code of a warning that names a source or a sub-query that was not asked. Show it beside the verdict.
     pub const NOT_ASKED: &'static str = "NOT_ASKED";
-    /// Ends that warning for a source that the call's purpose excludes.
-    pub const CLOSED_TO_PURPOSE: &'static str = "it is not open to this purpose";
+    /// The `field_path` of that warning for a source that the call's purpose excludes.
+    pub const PURPOSE_FIELD: &'static str = "context.purpose";
 
     /// Starts a candidate's note with the owner's text, if another action replaces the owner's.
     pub const OWNERS_TEXT: &'static str = "with its own request, the owner wrote: ";

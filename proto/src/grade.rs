@@ -44,7 +44,7 @@ impl Adjustment {
 }
 
 impl Candidate {
-    /// `None` from a node before 0.3.0, or from a live source that does not grade.
+    /// `None` from a live source that does not grade.
     pub fn grade(&self) -> Option<Grade> {
         self.explanation.as_ref()?.adjustments.iter().find_map(Adjustment::grade)
     }

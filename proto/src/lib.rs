@@ -11,6 +11,7 @@ mod grade;
 #[cfg(feature = "json")]
 pub mod json;
 mod node_names;
+mod notes;
 mod older;
 pub mod reflect;
 mod run;
@@ -24,6 +25,7 @@ pub use findings::Findings;
 pub use gap::Gap;
 pub use grade::Grade;
 pub use node_names::NodeNames;
+pub use notes::Note;
 pub use older::OlderData;
 pub use trace::TraceContext;
 pub use verdict::encode;

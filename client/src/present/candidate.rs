@@ -1,7 +1,7 @@
 //! Formats one candidate with the details that an officer needs at the roadside.
 
 use alert_base::spelling::fold;
-use alert_proto::{Findings, v1 as pb};
+use alert_proto::{Note, v1 as pb};
 
 use super::{
     Sheet,
@@ -10,8 +10,15 @@ use super::{
     words::{code, joined, loud, owner, text},
 };
 
-/// The labels of the notes that get a row of their own, each with the note's start.
-const NOTE_ROWS: [(&str, &str); 2] = [("note", Findings::OWNERS_TEXT), ("VICTIM", Findings::TELL_APART)];
+/// The notes that get a row of their own, with their labels.
+fn note_rows(explanation: &pb::Explanation) -> Vec<(&'static str, String)> {
+    let row = |note: Note<'_>| match note {
+        Note::OwnersText(_) => Some(("note", note.sentence())),
+        Note::TellApart(_) => Some(("VICTIM", note.sentence())),
+        _ => None,
+    };
+    explanation.typed_notes().into_iter().filter_map(row).collect()
+}
 
 /// Formats a candidate: a heading line, then indented fields.
 pub fn candidate(found: &pb::Candidate) -> String {
@@ -50,9 +57,8 @@ pub fn candidate_sheet(found: &pb::Candidate) -> Sheet {
     if let Some(identity) = code(&found.identity_kind) {
         line("identity", identity_words(&identity));
     }
-    for (label, start) in NOTE_ROWS {
-        let notes = found.explanation.iter().flat_map(|it| &it.notes).filter(|note| note.starts_with(start));
-        notes.for_each(|note| line(label, note.clone()));
+    for (label, sentence) in found.explanation.iter().flat_map(note_rows) {
+        line(label, sentence);
     }
     line("why", found.explanation.as_ref().map(why).unwrap_or_default());
     line("owner", found.owner.clone().map(owner).unwrap_or_default());
@@ -133,8 +139,7 @@ fn why(explanation: &pb::Explanation) -> String {
     for adjustment in explanation.adjustments.iter().filter(|adjustment| adjustment.grade().is_none()) {
         reasons.push(format!("{}{}", adjustment.what.replace('-', " "), signed(adjustment.points)));
     }
-    reasons.extend(
-        explanation.notes.iter().filter(|note| !NOTE_ROWS.iter().any(|(_, start)| note.starts_with(start))).cloned(),
-    );
+    let rows = note_rows(explanation);
+    reasons.extend(explanation.notes.iter().filter(|note| rows.iter().all(|(_, row)| row != *note)).cloned());
     reasons.join("; ")
 }

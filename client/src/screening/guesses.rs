@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use alert_base::readings::compact;
 use alert_formats::{limits::GUESSES_MAX, manifest::Guess};
+use alert_proto::Findings;
 use futures::{StreamExt, stream};
 
 use super::{List, Manifest, Namesakes, Screened, Traveller, is_chance};
@@ -132,17 +133,19 @@ impl Guesses {
                 }
                 Ok(response) => response,
             };
-            has_live_sources |=
-                present::not_asked(&response.warnings).any(|it| !it.contains(alert_proto::Findings::CLOSED_TO_PURPOSE));
+            has_live_sources |= response
+                .warnings
+                .iter()
+                .any(|it| it.code == Findings::NOT_ASKED && it.field_path != Findings::PURPOSE_FIELD);
             // Without a date, nearly any two words have likely namesakes.
-            if is_dated && response.warnings.iter().any(|it| it.code == alert_proto::Findings::SECOND_LOOK) {
+            if is_dated && response.warnings.iter().any(|it| it.code == Findings::SECOND_LOOK) {
                 owners.iter().flatten().for_each(|at| travellers[self.first + at].add_guess(&text, None));
             }
             let older = alert_proto::OlderData::as_of(&response.sources, response.answer.as_ref());
             let older = older.map(|it| present::older_data(&it)).filter(|it| !manifest.warnings.contains(it));
             manifest.warnings.extend(older);
             let matches = sift(&text, is_dated && namesakes == Namesakes::Show, &mut response);
-            failure = failure.or(alert_proto::Findings::of(&response.sources, response.answer.as_ref()).reasons.pop());
+            failure = failure.or(Findings::of(&response.sources, response.answer.as_ref()).reasons.pop());
             for (owner, new) in owners.into_iter().flat_map(|owner| matches.iter().map(move |it| (owner, it))) {
                 let known = best.entry((owner, new.candidate.alert_id.clone())).or_insert_with(|| new.clone());
                 if (new.grade, new.candidate.rank()) < (known.grade, known.candidate.rank()) {

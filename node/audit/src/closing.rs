@@ -36,6 +36,7 @@ pub fn close(disk: &dyn Disk, directory: &Path, by: &str, at_ms: u64) -> io::Res
         return Ok(last.sequence);
     }
     let (mut chain, mut bytes) = (Chain { next_sequence: last.sequence + 1, head: reader.links().1 }, Vec::new());
+    let members = Members::read(disk, directory)?;
     let mut record = pb::AuditRecord {
         // Unique for each log, so that readers do not merge two closing records.
         search_id: alert_core::alert::AlertId::from_bytes(*chain.head.first_chunk().expect("a hash has 32 bytes"))
@@ -49,9 +50,11 @@ pub fn close(disk: &dyn Disk, directory: &Path, by: &str, at_ms: u64) -> io::Res
         node: last.node,
         context: Some(pb::CallContext {
             officer_ref: by.into(),
-            justification: Members::read(disk, directory)?.summary(at_ms),
+            // The feature version is not known here, so the cluster may still go back.
+            justification: members.summary(at_ms),
             ..Default::default()
         }),
+        members: members.listed(at_ms),
         operation: CLOSE.into(),
         attempt: 1,
         outcome: "Ok".into(),

@@ -3,6 +3,8 @@
 
 use std::{collections::BTreeMap, io, path::Path};
 
+use alert_core::pb;
+
 use crate::{Disk, damaged, disk::if_present};
 
 const FILE: &str = "members";
@@ -37,14 +39,29 @@ impl Members {
         self.0.iter().map(move |(id, (data, left_ms))| (*id, &**data, if *left_ms == 0 { end_ms } else { *left_ms }))
     }
 
-    /// The justification of a closing record.
+    /// The `members` of a closing record.
+    pub fn listed(&self, end_ms: u64) -> Vec<pb::AuditMember> {
+        let member =
+            |(node_id, data, until_ms): (_, &str, _)| pb::AuditMember { node_id, incarnation: data.into(), until_ms };
+        self.until(end_ms).map(member).collect()
+    }
+
+    /// The members that a closing record lists.
+    pub fn of_closing(record: pb::AuditRecord) -> Self {
+        if record.members.is_empty() {
+            return Self::from_summary(&record.context.unwrap_or_default().justification);
+        }
+        Self(record.members.into_iter().map(|it| (it.node_id, (it.incarnation, it.until_ms))).collect())
+    }
+
+    /// The same as text. Below feature version 6, it is the justification of a closing record.
     pub fn summary(&self, end_ms: u64) -> String {
         self.until(end_ms)
             .fold(SUMMARY_PREFIX.into(), |text, (id, data, until_ms)| format!("{text} {id}/{data}/{until_ms}"))
     }
 
     /// Reads a [summary](Self::summary).
-    pub fn from_summary(text: &str) -> Self {
+    pub(crate) fn from_summary(text: &str) -> Self {
         Self(text.strip_prefix(SUMMARY_PREFIX).unwrap_or("").split(' ').filter_map(parse).collect())
     }
 }
@@ -76,7 +93,13 @@ mod tests {
         assert_eq!(std::fs::read_to_string(&file).unwrap(), "1 a 0\n2 a 20\n3 a 0\n");
         let summary = read().unwrap().summary(40);
         assert_eq!(summary, "members: 1/a/40 2/a/20 3/a/40");
-        assert_eq!(Members::from_summary(&summary).summary(0), summary);
+        let context = Some(pb::CallContext { justification: summary.clone(), ..Default::default() });
+        let members = read().unwrap().listed(40);
+        for closing in
+            [pb::AuditRecord { context, ..Default::default() }, pb::AuditRecord { members, ..Default::default() }]
+        {
+            assert_eq!(Members::of_closing(closing).summary(0), summary);
+        }
         std::fs::write(&file, "1 a 0\n2 a").unwrap();
         assert!(read().is_err());
     }

@@ -7,7 +7,10 @@ mod peer_calls;
 use std::{future::pending, io, sync::Arc, time::Duration};
 
 use alert_api::{Api, ApiOptions, ApiParts, TokenSealer};
-use alert_core::search::normalise::{scripts::wade_giles, variants};
+use alert_core::{
+    search::normalise::{scripts::wade_giles, variants},
+    state::read_command_level,
+};
 use alert_raft::{RaftNode, RaftOptions, StartError};
 use alert_runtime::{
     backend::{AuditBackend, BoxFuture, Store},
@@ -225,7 +228,8 @@ impl Assembly {
             stop_step("the copy of the audit outbox", self.audit.copy_outbox(Arc::new(view))).await;
         }
         if was_removed {
-            stop_step("the closing record", self.audit.close(self.node.options().home)).await;
+            let level = self.storage.state.read().ok().and_then(|view| read_command_level(&view).ok()).unwrap_or(0);
+            stop_step("the closing record", self.audit.close(self.node.options().home, level)).await;
         }
         health.stop_tasks(Phase::Shipping).await;
         stop_step("the audit log", self.audit.flush()).await;

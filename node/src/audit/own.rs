@@ -10,6 +10,7 @@ use alert_cluster_config::NodeConfig;
 use alert_core::{
     alert::{Caller, Role, UNITED_KINGDOM},
     pb,
+    state::REGISTER_LEVEL,
 };
 use alert_runtime::{
     backend::{AuditEntry, AuditSink, record_of},
@@ -58,6 +59,7 @@ fn entry_as(
         outcome: tonic::Code::Ok,
         officer_verified_by: String::new(),
         may_have_changed: false,
+        members: Vec::new(),
     }
 }
 
@@ -100,7 +102,7 @@ impl AuditLog {
     }
 
     /// Writes the closing record of a node that has left its cluster for good.
-    pub(crate) async fn close(&self, country: &str) {
+    pub(crate) async fn close(&self, country: &str, feature_version: u32) {
         if self.held().last().is_some_and(|it| !it.is_settled()) {
             tracing::warn!("the audit log stays open-ended, because it was not compared with its archive");
             return;
@@ -108,8 +110,13 @@ impl AuditLog {
         let (files, directory) = (self.host.files.clone(), self.options.directory.clone());
         // After a failure, the log stays open-ended.
         if let Ok(members) = self.host.run(Lane::Read, move || Members::read(&SeamDisk(&*files), &directory)).await {
-            let summary = members.summary(self.host.clock.wall_ms());
-            let _ = self.record(self.own_entry(country, alert_audit::CLOSE, summary)).await;
+            let now_ms = self.host.clock.wall_ms();
+            let entry = |detail| self.own_entry(country, alert_audit::CLOSE, detail);
+            let entry = match feature_version {
+                ..REGISTER_LEVEL => entry(members.summary(now_ms)),
+                _ => AuditEntry { members: members.listed(now_ms), ..entry(String::new()) },
+            };
+            let _ = self.record(entry).await;
         }
     }
 

@@ -59,6 +59,7 @@ fn entry(number: u8) -> AuditEntry {
         outcome: tonic::Code::Ok,
         officer_verified_by: String::new(),
         may_have_changed: false,
+        members: Vec::new(),
     }
 }
 
@@ -401,8 +402,9 @@ async fn every_field_of_a_record_comes_back_from_the_disk() {
     let context: pb::CallContext = filler.fill("CallContext");
     let log = open(directory.path()).await.unwrap();
     log.record(entry(2)).await.unwrap();
+    let members = vec![filler.fill("AuditMember")];
     let receipt = log
-        .record(AuditEntry { context: context.clone(), officer_verified_by: "certificate".into(), ..entry(1) })
+        .record(AuditEntry { context: context.clone(), officer_verified_by: "certificate".into(), members, ..entry(1) })
         .await
         .unwrap();
     drop(log);

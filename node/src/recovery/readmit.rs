@@ -149,6 +149,7 @@ impl Readmission {
             outcome: tonic::Code::Ok,
             officer_verified_by: String::new(),
             may_have_changed: true,
+            members: Vec::new(),
         };
         let record = pb::AuditRecord { outcome: outcome.into(), ..record_of(entry, &self.node.options().node.name) }
             .encode_to_vec();

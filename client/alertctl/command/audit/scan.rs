@@ -213,9 +213,9 @@ impl Scan {
             self.archive.push(Run { may_follow: follows, first_sequence, first_ms, last_sequence, last_ms });
         }
         if let Some(last) = next.last.take() {
-            (self.archive.node, self.archive.is_closed) = (last.node, self.archive.is_whole && last.operation == CLOSE);
-            let summary = last.context.filter(|_| self.archive.is_closed).unwrap_or_default().justification;
-            self.archive.members = Members::from_summary(&summary);
+            self.archive.is_closed = self.archive.is_whole && last.operation == CLOSE;
+            self.archive.node = last.node.clone();
+            self.archive.members = if self.archive.is_closed { Members::of_closing(last) } else { Members::default() };
         }
         self.open = Some(next);
     }

@@ -51,7 +51,7 @@ impl Account {
     }
 
     /// The key of `caller`, whose account this is.
-    pub fn key_of(self, caller: &Caller) -> CallerKey {
+    pub(crate) fn key_of(self, caller: &Caller) -> CallerKey {
         match self {
             Self::National(hash) => CallerKey(hash),
             Self::Partner { .. } => CallerKey::from(caller),

@@ -202,7 +202,7 @@ impl Admission {
     ///
     /// # Errors
     /// `OVERLOADED`: the connection already has one.
-    pub fn enter_multiplexed(&self, connection: &Peer) -> ApiResult<StreamSlot> {
+    pub(crate) fn enter_multiplexed(&self, connection: &Peer) -> ApiResult<StreamSlot> {
         self.stream_slots.take(connection).ok_or_else(|| {
             let error = ApiError::new(ErrorCode::Overloaded, "this connection already has a multiplexed stream");
             Box::new(ApiError { retry_after: Some(limits::RETRY_AFTER_MIN), ..*error })
@@ -215,7 +215,7 @@ impl Admission {
     }
 
     /// True if a class is at its limit, and `caller` has at least its fair share of it.
-    pub fn should_yield(&self, class: Class, caller: Account) -> bool {
+    pub(crate) fn should_yield(&self, class: Class, caller: Account) -> bool {
         self.shares[class as usize].should_yield(caller)
     }
 
@@ -245,7 +245,7 @@ impl Admission {
     ///
     /// # Errors
     /// `QUOTA_EXCEEDED`: the node's limit for one caller.
-    pub fn count_caller(&self, caller: CallerKey, calls: u32, now: Now) -> ApiResult<()> {
+    pub(crate) fn count_caller(&self, caller: CallerKey, calls: u32, now: Now) -> ApiResult<()> {
         exceeded(self.count_or_wait(caller, calls, now), "caller", now)
     }
 
@@ -253,7 +253,7 @@ impl Admission {
     ///
     /// # Errors
     /// How long to wait.
-    pub fn count_or_wait(&self, caller: CallerKey, calls: u32, now: Now) -> Result<(), Duration> {
+    pub(crate) fn count_or_wait(&self, caller: CallerKey, calls: u32, now: Now) -> Result<(), Duration> {
         self.callers.spend(&caller, self.caller_rate, calls, now)
     }
 
@@ -261,7 +261,7 @@ impl Admission {
     ///
     /// # Errors
     /// `QUOTA_EXCEEDED`: the agreement's quota.
-    pub fn count_agreement(&self, agreement: &pb::Agreement, calls: u32, now: Now) -> ApiResult<()> {
+    pub(crate) fn count_agreement(&self, agreement: &pb::Agreement, calls: u32, now: Now) -> ApiResult<()> {
         let Some(quota) = &agreement.quota else { return Ok(()) };
         let rate = Rate { per_second: quota.per_second, burst: quota.burst, per_day: quota.per_day };
         exceeded(self.agreements.spend(&agreement.id, rate, calls, now), "agreement", now)

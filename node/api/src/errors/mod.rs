@@ -252,7 +252,7 @@ impl ApiError {
     }
 
     /// Refuses when any of the faults blocks; gives back the warnings. `path` is where in the request they are.
-    pub fn unless_valid(code: ErrorCode, path: &str, faults: Vec<pb::Fault>) -> ApiResult<Vec<pb::Fault>> {
+    pub(crate) fn unless_valid(code: ErrorCode, path: &str, faults: Vec<pb::Fault>) -> ApiResult<Vec<pb::Fault>> {
         let inside = |fault: pb::Fault| {
             let field_path = [path, &fault.field_path].into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>();
             pb::Fault { field_path: field_path.join("."), ..fault }
@@ -272,7 +272,7 @@ impl ApiError {
     }
 
     /// The cluster is being formed.
-    pub fn not_founded() -> Box<Self> {
+    pub(crate) fn not_founded() -> Box<Self> {
         Self::new(ErrorCode::NodeNotReady, "the cluster is still being initialised and has no rules yet; retry shortly")
     }
 

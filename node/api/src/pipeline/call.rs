@@ -26,7 +26,7 @@ use tokio::sync::OnceCell;
 use tonic::Request;
 use tracing::Span;
 
-use super::officer::Officer;
+use super::{api::Api, officer::Officer};
 use crate::{
     admission::{Account, CallerKey, Now},
     errors::{ApiError, ApiResult, ErrorCode},
@@ -167,8 +167,8 @@ impl Call {
     }
 
     /// [`Call::enter`] within a new span, whose parent is the caller's. It verifies the officer, and records a refusal.
-    pub async fn enter_traced(
-        api: &crate::Api,
+    pub(crate) async fn enter_traced(
+        api: &Api,
         operation: &'static Operation,
         peer: ForwardedCaller,
         mut officer: Officer,
@@ -245,7 +245,7 @@ impl Call {
     }
 
     /// Who calls, as a key for rate limits and caches.
-    pub fn caller_key(&self) -> CallerKey {
+    pub(crate) fn caller_key(&self) -> CallerKey {
         self.caller_key
     }
 
@@ -271,7 +271,7 @@ impl Call {
 
     /// Makes a retry of this change have one effect: the request id with a hash of the method and of what was asked.
     /// Nothing for calls that are keyed by their content.
-    pub fn request_key(&self) -> Option<RequestKey> {
+    pub(crate) fn request_key(&self) -> Option<RequestKey> {
         if !self.operation.needs_request_id() {
             return None;
         }
@@ -285,23 +285,23 @@ impl Call {
     }
 
     /// True the first time: each answer or refusal has one attempt in the audit log.
-    pub fn begin_audit(&self) -> bool {
+    pub(crate) fn begin_audit(&self) -> bool {
         !self.audited.swap(true, Ordering::Relaxed)
     }
 
     /// True the first time: however many states are read for it, it counts once under its agreement.
-    pub fn begin_count(&self) -> bool {
+    pub(crate) fn begin_count(&self) -> bool {
         !self.counted.swap(true, Ordering::Relaxed)
     }
 
     /// Formatting a span costs a good part of an exact search. These calls get one only to log a rejection.
-    pub fn defers_span(&self) -> bool {
+    pub(crate) fn defers_span(&self) -> bool {
         let is_multiplexed = self.quota_time.is_some();
         is_multiplexed || self.operation.name == pb::SearchRequest::OPERATION.name && self.trace.context().is_none()
     }
 
     /// For logs: no personal data.
-    pub fn span(&self) -> Span {
+    pub(crate) fn span(&self) -> Span {
         tracing::info_span!(
             "call",
             operation = self.operation.name,

@@ -82,12 +82,12 @@ impl Frame {
 
     /// Asks the task that runs the frame to pause until the next padding step once it has polled all calls. A call's
     /// own timer is not enough: it can expire while the other calls still occupy the task.
-    pub fn request_hold(&self) {
+    pub(crate) fn request_hold(&self) {
         self.needs_hold.store(true, Ordering::Relaxed);
     }
 
     /// True if a hold was requested since the last time this was called.
-    pub fn take_hold_request(&self) -> bool {
+    pub(crate) fn take_hold_request(&self) -> bool {
         self.needs_hold.swap(false, Ordering::Relaxed)
     }
 
@@ -145,7 +145,7 @@ impl Frame {
     }
 
     /// Call this whenever the group's task is about to wait. A reading also depends on the time.
-    pub fn forget_readings(&self) {
+    pub(crate) fn forget_readings(&self) {
         self.decided.lock().clear();
     }
 
@@ -158,7 +158,7 @@ impl Frame {
 
     /// Takes the waiting records, if there are any. The future passes them to the audit log when it is first polled,
     /// and then returns each receipt to its call.
-    pub fn hand_over<'a>(&self, api: &'a Api) -> Option<impl Future<Output = ()> + Send + use<'a>> {
+    pub(crate) fn hand_over<'a>(&self, api: &'a Api) -> Option<impl Future<Output = ()> + Send + use<'a>> {
         let records = mem::take(&mut *self.records.lock());
         if records.is_empty() {
             return None;

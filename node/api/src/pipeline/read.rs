@@ -387,6 +387,7 @@ impl Api {
                 code_lists: versions.code_lists,
             }),
             without_quorum: reading.handle.without_quorum,
+            is_older_data: reading.older.is_some(),
             ..self.context_with(call, revision, receipt, reading.token.as_ref())
         }
     }
@@ -457,6 +458,7 @@ impl Api {
             outcome,
             officer_verified_by: call.officer.verified_by.clone(),
             may_have_changed: call.operation.may_have_changed(),
+            members: Vec::new(),
         }
     }
 

@@ -95,6 +95,7 @@ impl Api {
                 officer.verified_by.clone()
             },
             may_have_changed: false,
+            members: Vec::new(),
         };
         let (mut window, key) = (self.refusals().0.lock(), Some((peer.caller.to_string(), error.code.row().name)));
         if window.is_empty() {

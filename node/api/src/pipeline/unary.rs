@@ -59,7 +59,7 @@ impl Api {
     }
 
     /// Answers a call, however it arrived.
-    pub async fn unary_from(
+    pub(crate) async fn unary_from(
         &self,
         origin: Origin,
         mut message: Box<dyn AnyOperate>,

@@ -36,8 +36,6 @@ pub enum TokenKind {
     Feed = b'f',
     /// A place in an audit log.
     Receipt = b'r',
-    /// A hit that a live source holds.
-    RemoteHit = b'h',
     /// Where a list of changed hits goes on.
     HitChanges = b'c',
     /// Where a list of erasures goes on.
@@ -98,7 +96,7 @@ impl TokenSealer {
     pub fn open<T: DeserializeOwned>(&self, kind: TokenKind, cluster: &ClusterAbout, token: &[u8]) -> ApiResult<T> {
         let body = self.unseal(kind, cluster, token).ok_or_else(|| ApiError::plain(ErrorCode::TokenInvalid))?;
         let body: Body<T> = codec::decode(&body).map_err(|_| ApiError::plain(ErrorCode::TokenInvalid))?;
-        if body.epoch != cluster.epoch && !matches!(kind, TokenKind::Receipt | TokenKind::RemoteHit) {
+        if body.epoch != cluster.epoch && kind != TokenKind::Receipt {
             return Err(ApiError::plain(ErrorCode::TokenEpoch));
         }
         Ok(body.position)

@@ -236,18 +236,12 @@ impl Operate for pb::AnswerHitRequest {
 
 impl Operate for pb::ConverseRequest {
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        if let Some(hit) = RemoteId::of_call(call, &self.hit_id) {
-            return Box::pin(api.converse_remote(call, hit, &self.text)).await;
-        }
         api.add_message(call, &self.hit_id, &self.text, |_| true, false).await
     }
 }
 
 impl Operate for pb::GetHitRequest {
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        if let Some(hit) = RemoteId::of_call(call, &self.hit_id) {
-            return Box::pin(api.get_remote_hit(call, hit, self.read.as_ref())).await;
-        }
         let id = parse_id("hit_id", &self.hit_id)?;
         let reading = api.reading(call, self.read.as_ref()).await?;
         let (hit, _) = api.find_hit(&reading, id)?.ok_or_else(|| ApiError::not_found("hit"))?;

@@ -11,7 +11,7 @@ use alert_core::{
         statistics_service_client::StatisticsServiceClient, watch_response::Item,
     },
     state::{
-        AGREEMENT_DUTIES_LEVEL, Meta,
+        Meta,
         command::{Answer, Command, Proposal, Rejection},
         count_late_copies, count_overdue_hits,
         family::Family,
@@ -26,12 +26,6 @@ use super::{
 };
 
 const HOUR_MS: u64 = 3_600_000;
-
-fn world() -> World {
-    let world = World::new();
-    world.run(nca(), Command::Enable { level: AGREEMENT_DUTIES_LEVEL });
-    world
-}
 
 fn policy() -> Caller {
     caller(Role::Policy, "home-office")
@@ -183,7 +177,7 @@ async fn traces(world: &World) -> [usize; 9] {
 
 #[tokio::test]
 async fn a_suspension_hides_received_alerts_from_every_read_path_until_it_is_lifted() {
-    let world = world();
+    let world = World::new();
     world.put_agreement(&receiving("in", "fr-alerts"));
     world.agree("fr-1");
     world.put_agreement(&pb::Agreement { owners: vec![pb::Party::new("FR")], ..agreement("onward") });
@@ -222,7 +216,7 @@ async fn a_suspension_hides_received_alerts_from_every_read_path_until_it_is_lif
 
 #[tokio::test]
 async fn a_withheld_covert_source_is_not_named_to_a_caller_without_covert_access() {
-    let world = world();
+    let world = World::new();
     world.put_agreement(&receiving("in", "FR-COVERT"));
     world.run(nca(), import(1, &of_source(1, "discreet-check", "FR-COVERT", "FR")));
     world.set_agreement("in", Suspended);
@@ -233,7 +227,7 @@ async fn a_withheld_covert_source_is_not_named_to_a_caller_without_covert_access
 #[tokio::test]
 async fn the_end_erases_in_batches_closes_the_source_and_frees_it_for_a_successor() {
     const MANY: u64 = 2 * SWEEP_REVISIONS_PER_COMMAND + 3;
-    let world = world();
+    let world = World::new();
     world.put_agreement(&receiving("fr", "FR-ALERTS"));
     world.put_agreement(&receiving("de", "DE-ALERTS"));
     world.run(nca(), import(1, &of_source(1, "arrest", "DE-ALERTS", "DE")));
@@ -278,7 +272,7 @@ async fn the_end_erases_in_batches_closes_the_source_and_frees_it_for_a_successo
 
 #[tokio::test]
 async fn the_validity_period_opens_a_source_and_then_ends_it() {
-    let world = world();
+    let world = World::new();
     let (valid_from, valid_until) = (Some(from_ms(START_MS + HOUR_MS)), Some(from_ms(START_MS + 2 * HOUR_MS)));
     world.put_agreement(&pb::Agreement { valid_from, valid_until, ..receiving("in", "FR-ALERTS") });
     world.run(nca(), import(1, &french(1)));
@@ -290,14 +284,18 @@ async fn the_validity_period_opens_a_source_and_then_ends_it() {
     assert_eq!(found(&world, officer(), context()).await, (1, vec![]));
     pass(&world, HOUR_MS + 5);
     run_due(&world);
-    let ended = stored(&world, "in");
-    assert_eq!((ended.state(), ended.ended_at), (Ended, valid_until));
+    assert_eq!(found(&world, officer(), context()).await.0, 0);
+    // It can be renewed until its purge deadline.
+    assert_eq!(stored(&world, "in").state(), Active);
+    pass(&world, 366 * 24 * HOUR_MS);
+    run_due(&world);
+    assert_eq!(stored(&world, "in").state(), Ended);
     assert_eq!(world.store.view().entries(Family::Alerts).count(), 0);
 }
 
 #[tokio::test]
 async fn a_lapsed_agreement_without_received_sources_can_be_renewed() {
-    let world = world();
+    let world = World::new();
     let until = |at_ms| pb::Agreement { valid_until: Some(from_ms(at_ms)), ..agreement("fr-1") };
     world.put_agreement(&until(START_MS + HOUR_MS));
     pass(&world, 2 * HOUR_MS);
@@ -313,7 +311,7 @@ async fn a_lapsed_agreement_without_received_sources_can_be_renewed() {
 
 #[tokio::test]
 async fn an_agreement_cannot_claim_or_release_what_is_not_its_own() {
-    let world = world();
+    let world = World::new();
     world.put_agreement(&receiving("fr", "FR-ALERTS"));
     world.run(nca(), import(1, &french(1)));
     world.run(nca(), import(2, &of_source(2, "arrest", "PNC", "GB")));
@@ -352,28 +350,8 @@ async fn an_agreement_cannot_claim_or_release_what_is_not_its_own() {
 }
 
 #[tokio::test]
-async fn before_the_feature_version_the_state_is_that_of_the_older_release() {
-    let world = World::new();
-    let valid_until = Some(from_ms(START_MS + HOUR_MS));
-    let new = pb::Agreement { valid_until, purge_within: hours(1), ..receiving("fr-1", "FR-ALERTS") };
-    let request = pb::PutAgreementRequest { context: change(1), agreement: Some(new.clone()), expected_version: 0 };
-    assert_eq!(refusal_code(world.agreements(policy()).await.put(request).await), "UNIMPLEMENTED");
-    world.put_agreement(&new);
-    world.agree("fr-2");
-    world.set_agreement("fr-2", Ended);
-    assert_eq!(stored(&world, "fr-2"), pb::Agreement { state: Ended as i32, version: 2, ..agreement("fr-2") });
-
-    // The upgrade does not end an agreement that has lapsed.
-    pass(&world, 2 * HOUR_MS);
-    world.run(nca(), Command::Enable { level: AGREEMENT_DUTIES_LEVEL });
-    apply(&world, None, Command::Due).unwrap();
-    let old = pb::Agreement { valid_until, state: Active as i32, version: 1, ..agreement("fr-1") };
-    assert_eq!(stored(&world, "fr-1"), old);
-}
-
-#[tokio::test]
 async fn only_an_end_orders_a_purge_and_every_copy_must_prove_it() {
-    let world = world();
+    let world = World::new();
     world.put_agreement(&pb::Agreement { purge_within: hours(1), ..agreement("fr-1") });
     let second = Caller { system: "second".into(), ..partner() };
     acknowledge(&world, partner(), 1).await;
@@ -412,7 +390,7 @@ async fn only_an_end_orders_a_purge_and_every_copy_must_prove_it() {
 
 #[tokio::test]
 async fn missed_deadlines_are_listed_counted_and_reported() {
-    let world = world();
+    let world = World::new();
     let categories = ["judicial-procedure", "discreet-check"].map(|name| code("category", name).unwrap()).into();
     let actions_expected = ["arrest", "seize"].map(|name| code("action", name).unwrap()).into();
     let terms = pb::Agreement { categories, actions_expected, covert: true, ..receiving("fr-1", "FR-ALERTS") };

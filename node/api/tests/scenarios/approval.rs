@@ -16,8 +16,6 @@ async fn the_policy_sets_the_rule_and_a_drafted_change_passes_it() {
         let request = pb::PutApprovalRuleRequest { context: None, categories: vec![category.into()] };
         call(world, caller, request).await.map(|it| it.categories)
     };
-    let old = World::new();
-    assert_eq!(put(&old, policy(), "arrest").await.unwrap_err(), "UNIMPLEMENTED");
     assert_eq!(put(&world, nca(), "arrest").await.unwrap_err(), "NOT_PERMITTED");
     assert_eq!(put(&world, policy(), "arest").await.unwrap_err(), "UNKNOWN_CODE");
     assert_eq!(put(&world, policy(), "Arrest").await.unwrap(), ["arrest"]);

@@ -18,14 +18,13 @@ fn auditor() -> Caller {
 
 #[tokio::test]
 async fn only_an_auditor_accepts_a_gap_and_only_a_loss_that_has_ended() {
-    let (leader, old) = (current(), World::new());
+    let leader = current();
     let (world, lost) = (leader.follower(), || Gap::other_directory("a", 0, START_MS - 1));
     let accept = async |world, caller, gap: Gap, why: &str| {
         let context = context().map(|it| pb::CallContext { justification: why.into(), ..it });
         let request = pb::AcceptAuditGapRequest { context, gap: Some(gap.into()), has_read_archive: false };
         call(world, caller, request).await.map(|it| it.accepted.unwrap())
     };
-    assert_eq!(accept(&old, auditor(), lost(), "fire").await.unwrap_err(), "UNIMPLEMENTED");
     for role in [Role::Operator, Role::Policy, Role::Bureau, Role::SubjectAccess] {
         assert_eq!(accept(&world, caller(role, "nca"), lost(), "fire").await.unwrap_err(), "NOT_PERMITTED");
     }

@@ -114,7 +114,6 @@ async fn answered(node: &World, count: usize) -> usize {
 
 #[tokio::test]
 async fn the_nodes_share_a_daily_quota_that_no_restart_resets() {
-    assert_eq!(refusal_code(put_quota(&with_batches(8), 20).await), "UNIMPLEMENTED");
     let leader = World::of("GB", Arc::new(FakeClock(START_MS.into())));
     let follower = leader.follower();
     assert_eq!(refusal_code(put_quota(&follower, 20).await), "NOT_FOUND");

@@ -43,11 +43,15 @@ impl Default for Replicated {
 }
 
 impl Replicated {
-    /// A cluster that was founded at the lowest feature version.
     pub fn of(home: &str) -> Self {
+        Self::at(FLOOR_LEVEL, home)
+    }
+
+    /// A cluster that was founded at this feature version.
+    pub fn at(level: u32, home: &str) -> Self {
         let (mut view, mut caches) = (MemoryView::default(), Caches::default());
         let proposal = |command| Proposal { caller: None, request: None, rules_revision: 0, command };
-        let proposals = [Command::Enable { level: FLOOR_LEVEL }, founding_for(home)].map(proposal).into();
+        let proposals = [Command::Enable { level }, founding_for(home)].map(proposal).into();
         let batch = Batch { proposed_at_ms: 0, proposals };
         view.write(apply(&view, &mut caches, &[batch]).unwrap().writes);
         Self { state: Mutex::new((view, caches)) }

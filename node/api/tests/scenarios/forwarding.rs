@@ -22,9 +22,12 @@ async fn a_follower_sends_a_change_on_and_the_leader_logs_it_for_its_caller() {
     let created = follower.alerts(nca()).await.create(create(1, 1)).await.unwrap().into_inner();
     assert_eq!(created.answer.unwrap().node, "node-1");
     assert!(follower.audit.entries.lock().is_empty());
-    let entries = leader.audit.entries.lock();
-    assert_eq!((entries.len(), &entries[0].caller), (1, &nca()));
-    assert_eq!(entries[0].certificate_serial, "0a");
+    let [(record, _)] = leader.store.committed().try_into().unwrap();
+    let caller = record.caller.unwrap();
+    assert_eq!(
+        (caller.authority, caller.system, caller.certificate_serial),
+        (nca().authority, nca().system, "0a".into())
+    );
 }
 
 #[tokio::test]

@@ -150,7 +150,7 @@ async fn an_alert_is_created_found_read_updated_reported_and_cancelled_through_a
     let port = Port::of(&follower);
     let created = port.post(nca(), "/v1/alerts/create", create(1, 1)).await.ok();
     let id = created["alertId"].as_str().unwrap();
-    assert_eq!(leader.audit.entries.lock().last().unwrap().operation, "create");
+    assert_eq!(leader.store.committed()[0].0.operation, "create");
     let repeated = port.post(nca(), "/v1/alerts/create", create(1, 1)).await.ok();
     assert_eq!((&repeated["alertId"], &repeated["repeatedRequest"]), (&json!(id), &json!(true)));
     assert_eq!(port.post(nca(), "/v1/alerts/create", create(1, 2)).await.error(), "400 REQUEST_ID_REUSED");

@@ -18,7 +18,7 @@ use alert_core::{
     },
     state::command::Command,
 };
-use alert_proto::Unary;
+use alert_proto::{Note, Unary};
 use alert_runtime::{
     backend::BoxFuture,
     seam::{Io, SourceConnector, SourceTarget},
@@ -29,7 +29,7 @@ use prost::Message;
 use tokio::{io::duplex, time::sleep};
 use tonic::{Request, Response, Status, Streaming, transport::Server};
 
-use super::{World, agreement, caller, change, code, context, hit, nca, partner, person, refusal_code, search, under};
+use super::{World, caller, change, code, context, hit, nca, partner, person, refusal_code, search, under};
 
 const NAME: &str = "ABROAD";
 
@@ -291,7 +291,8 @@ async fn a_candidate_cannot_claim_to_be_ours_or_to_have_effect_here() {
 #[tokio::test(start_paused = true)]
 async fn a_candidate_keeps_the_note_that_its_alert_is_not_in_force() {
     let (world, source, _) = scripted();
-    for note in alert_core::search::explain::NOT_IN_FORCE {
+    let [suspended, blocked] = [Note::Suspended, Note::Blocked].map(Note::sentence);
+    for note in [&*suspended, &*blocked, alert_core::search::explain::EXPIRED] {
         let explanation = Some(pb::Explanation { notes: vec!["certified".into(), note.into()], ..Default::default() });
         let told = pb::Candidate { explanation, ..candidate("A1", "arrest", "locate-and-report") };
         source.respond(Ok(response(SourceStatus::Complete, vec![told])));
@@ -468,44 +469,8 @@ async fn a_record_of_a_source_has_no_local_effect_and_obeys_our_visibility() {
     hits.report(report(2, &open)).await.unwrap();
 }
 
-#[tokio::test(start_paused = true)]
-async fn a_hit_reaches_the_partner_once_and_stays_with_its_reporter() {
-    let (world, second) = (World::new(), Arc::new(World::new()));
-    second.create(1, "arrest");
-    second.put_agreement(&agreement("with-uk"));
-    world.api.connect_live_sources(Arc::new(Second(Arc::clone(&second), partner())));
-    put(&world, vec![rule()], 0);
-    let id = ask(&world, nca(), search(context())).await.remove(1).candidates.remove(0).alert_id;
-    let follower = world.follower();
-    let hits = async |authority| HitServiceClient::new(follower.channel(caller(Role::Search, authority)).await);
-    let report = |sequence| pb::ReportHitRequest { context: change(sequence), hit: Some(hit(&id)) };
-    let mut hit_id = String::new();
-    // The same request id twice from one caller, and once from another.
-    for authority in ["kent", "met", "met"] {
-        let hit = hits(authority).await.report(report(1)).await.unwrap().into_inner().hit.unwrap();
-        assert_eq!((&hit.alert_id, hit.reporting_authority), (&id, code("authority", authority)));
-        hit_id = hit.id;
-    }
-    for (store, count) in [(&*second, 2), (&world, 0)] {
-        let list = pb::ListHitsRequest { context: context(), ..Default::default() };
-        let listed = HitServiceClient::new(store.channel(nca()).await).list(list).await.unwrap();
-        assert_eq!(listed.into_inner().hits.len(), count);
-    }
-    let say = pb::ConverseRequest { context: change(2), hit_id, text: "released".into() };
-    assert_eq!(refusal_code(hits("kent").await.converse(say.clone()).await), "NOT_FOUND");
-    let hit = hits("met").await.converse(say).await.unwrap().into_inner().hit.unwrap();
-    assert_eq!(hit.conversation[0].text, "released");
-
-    *second.store.hangs.lock() = true;
-    let unknown = detail_of(&hits("met").await.report(report(3)).await.unwrap_err()).unwrap();
-    assert_eq!((unknown.code.as_str(), unknown.maybe_applied, unknown.retryable), ("SOURCE_UNAVAILABLE", true, false));
-    second.set_agreement("with-uk", pb::AgreementState::Suspended);
-    let (_, code, message) = super::refusal(hits("met").await.report(report(4)).await);
-    assert!(code == "SOURCE_REFUSED" && message.ends_with("AGREEMENT_NOT_IN_FORCE"), "{message}");
-}
-
 #[tokio::test]
-async fn the_rules_are_versioned_validated_and_need_feature_version_2() {
+async fn the_rules_are_versioned_and_validated() {
     let world = World::new();
     let mut rules = RuleServiceClient::new(world.channel(caller(Role::Policy, "home-office")).await);
     let get = pb::GetRulesRequest { context: context(), read: None, kind: pb::RuleKind::LiveSources as i32 };

@@ -146,7 +146,8 @@ async fn each_call_of_a_frame_has_its_own_context_result_and_audit_record() {
     logged.sort_by_key(|(officer, ..)| *officer);
     let (ok, missing) = (Code::Ok, Code::NotFound);
     assert_eq!(logged.remove(0), ("", "search", Code::InvalidArgument));
-    assert_eq!(logged, [("a", "search", ok), ("b", "get", ok), ("c", "get", missing), ("officer-7", "create", ok)]);
+    assert_eq!(logged, [("a", "search", ok), ("b", "get", ok), ("c", "get", missing)]);
+    assert_eq!(world.store.committed()[0].0.operation, "create");
 
     let unary = world.search(nca()).await.search(search(None)).await.unwrap_err();
     let framed = status(&results[&4]);

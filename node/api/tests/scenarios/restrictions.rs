@@ -67,7 +67,7 @@ async fn a_restriction_names_the_other_alerts_that_it_reaches() {
 }
 
 #[tokio::test]
-async fn a_revert_needs_the_owner_an_earlier_version_and_the_feature_version() {
+async fn a_revert_needs_the_owner_and_an_earlier_version() {
     let leader = current();
     let (alert_id, follower) = (leader.create(1, "arrest"), leader.follower());
     leader.cancel(&alert_id);
@@ -76,8 +76,7 @@ async fn a_revert_needs_the_owner_an_earlier_version_and_the_feature_version() {
             pb::RevertRequest { context: None, alert_id: alert_id.clone(), to_version, expected_version, revive: true };
         call(world, caller, request).await.map(|it| it.state())
     };
-    let (old, other) = (World::new(), || caller(Role::Bureau, "met"));
-    assert_eq!(revert(&old, nca(), 1, 2).await.unwrap_err(), "UNIMPLEMENTED");
+    let other = || caller(Role::Bureau, "met");
     assert_eq!(revert(&follower, other(), 1, 2).await.unwrap_err(), "NOT_FOUND");
     assert_eq!(revert(&follower, nca(), 1, 2).await, Ok(pb::AlertState::Active));
     assert_eq!(revert(&follower, other(), 1, 3).await.unwrap_err(), "NOT_OWNER");

@@ -5,7 +5,7 @@ use std::sync::atomic::Ordering;
 use alert_core::{
     alert::{Caller, Role},
     pb::{self, source_service_client::SourceServiceClient},
-    state::{SOURCE_RECORDS_LEVEL, command::Command},
+    state::command::Command,
 };
 
 use super::{World, caller, change, context, nca, partner, person, refusal_code, search, under};
@@ -116,7 +116,7 @@ async fn a_bureau_cannot_make_the_source_of_another_fresh_or_stale() {
 }
 
 #[tokio::test]
-async fn invalid_changes_are_rejected_and_the_list_reports_the_feature_version() {
+async fn invalid_changes_are_rejected() {
     let world = World::new();
     let mut sources = SourceServiceClient::new(world.channel(nca()).await);
     let negative = Some(prost_types::Duration { seconds: -1, nanos: 0 });
@@ -128,41 +128,33 @@ async fn invalid_changes_are_rejected_and_the_list_reports_the_feature_version()
     ] {
         assert_eq!(refusal_code(sources.put(request).await), code);
     }
-    assert!(!list(&world, nca()).await.is_enabled);
-    world.run(nca(), Command::Enable { level: SOURCE_RECORDS_LEVEL });
-    assert!(list(&world, nca()).await.is_enabled);
-    assert_eq!(Command::ForgetSource { system: "A".into() }.level(), SOURCE_RECORDS_LEVEL);
-    assert_eq!(Command::PutSource { system: "A".into(), sync: None, max_age_ms: None }.level(), SOURCE_RECORDS_LEVEL);
 }
 
 #[tokio::test]
-async fn a_gap_is_recorded_at_every_feature_version() {
-    for level in [SOURCE_RECORDS_LEVEL, alert_core::state::SOURCE_GAPS_LEVEL] {
-        let world = world_with(&[]);
-        world.run(nca(), Command::Enable { level });
-        put(&world, nca(), synced(1, "LIST")).await;
-        let mut client = pb::source_gap_service_client::SourceGapServiceClient::new(world.channel(nca()).await);
-        for (sequence, missing, entries, replace, expected) in
-            [(2, 3, None, false, (2, 3)), (3, 0, Some(5), false, (5, 3)), (4, 1, Some(6), true, (6, 1))]
-        {
-            let sync = entries.map(|entries| pb::SourceSync { list_date: None, entries, rejected: missing });
-            let request = pb::PutSourceGapRequest {
-                step: None,
-                context: change(sequence),
-                source: "list".into(),
-                missing,
-                entries: Vec::new(),
-                replaces: replace.then_some(u64::MAX),
-                sync,
-            };
-            client.put(request).await.unwrap();
-            let last = list(&world, nca()).await.sources[0].last_sync.unwrap();
-            assert_eq!((last.entries, last.rejected), expected, "level {level}, request {sequence}");
-        }
-        let sync = Some(pb::SourceSync::default());
-        put(&world, nca(), pb::PutSourceRequest { sync, ..synced(5, "LIST") }).await;
-        assert_eq!(list(&world, nca()).await.sources[0].last_sync.unwrap().rejected, 1, "level {level}");
+async fn a_gap_lasts_until_a_sync_replaces_it() {
+    let world = world_with(&[]);
+    put(&world, nca(), synced(1, "LIST")).await;
+    let mut client = pb::source_gap_service_client::SourceGapServiceClient::new(world.channel(nca()).await);
+    for (sequence, missing, entries, replace, expected) in
+        [(2, 3, None, false, (2, 3)), (3, 0, Some(5), false, (5, 3)), (4, 1, Some(6), true, (6, 1))]
+    {
+        let sync = entries.map(|entries| pb::SourceSync { list_date: None, entries, rejected: missing });
+        let request = pb::PutSourceGapRequest {
+            step: None,
+            context: change(sequence),
+            source: "list".into(),
+            missing,
+            entries: Vec::new(),
+            replaces: replace.then_some(u64::MAX),
+            sync,
+        };
+        client.put(request).await.unwrap();
+        let last = list(&world, nca()).await.sources[0].last_sync.unwrap();
+        assert_eq!((last.entries, last.rejected), expected, "request {sequence}");
     }
+    let sync = Some(pb::SourceSync::default());
+    put(&world, nca(), pb::PutSourceRequest { sync, ..synced(5, "LIST") }).await;
+    assert_eq!(list(&world, nca()).await.sources[0].last_sync.unwrap().rejected, 1);
 }
 
 /// Announces a step of a sync of `LIST`, which has `pending` entries to write.

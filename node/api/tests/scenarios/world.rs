@@ -67,6 +67,12 @@ impl World {
         world
     }
 
+    /// A node with the data of the first release.
+    pub fn below_floor() -> Self {
+        let clock = Arc::new(FakeClock(AtomicU64::new(START_MS)));
+        Self::node(1, Arc::new(Replicated::at(0, "GB")), clock, ApiOptions::default())
+    }
+
     /// Another node over the same state.
     pub fn second_node(&self) -> Self {
         Self::node(2, Arc::clone(&self.replicated), Arc::clone(&self.clock), ApiOptions::default())

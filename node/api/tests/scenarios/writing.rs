@@ -220,19 +220,6 @@ async fn a_full_queue_says_when_to_come_back() {
 }
 
 #[tokio::test]
-async fn before_feature_version_3_a_write_is_proposed_only_after_its_intent_is_durable() {
-    let world = World::new();
-    *world.audit.broken.lock() = true;
-    let detail = detail_of(&world.alerts(nca()).await.create(create(1, 1)).await.unwrap_err()).unwrap();
-    assert_eq!((detail.code.as_str(), detail.maybe_applied), ("AUDIT_UNAVAILABLE", false));
-    assert_eq!(world.store.proposals.load(Ordering::Relaxed), 0);
-
-    *world.audit.broken.lock() = false;
-    let created = world.alerts(nca()).await.create(create(1, 1)).await.unwrap().into_inner();
-    assert_eq!(world.audit.intents.lock()[0].disclosed[0].alert_id, created.alert_id);
-}
-
-#[tokio::test]
 async fn a_write_commits_with_its_audit_record_and_does_not_wait_for_the_audit_disk() {
     let world = World::of("GB", World::new().clock.clone());
     let mut alerts = world.alerts(nca()).await;
@@ -281,15 +268,11 @@ async fn a_committed_record_names_the_children_that_a_cancellation_ends_and_both
 async fn the_audit_log_keeps_no_content_of_records() {
     let world = World::new();
     let created = world.alerts(nca()).await.create(create(1, 1)).await.unwrap().into_inner();
-    let entries = world.audit.entries.lock();
-    let asked = pb::CreateRequest::decode(entries[0].asked.as_slice()).unwrap().alert.unwrap();
+    let [(record, changed)] = world.store.committed().try_into().unwrap();
+    let asked = pb::CreateRequest::decode(record.asked.as_slice()).unwrap().alert.unwrap();
     assert_eq!(asked.core.unwrap().source.unwrap().reference, "REF-1");
     assert!(asked.identities.is_none());
-    assert_eq!(
-        (entries[0].operation, entries[0].disclosed[0].alert_id.as_str()),
-        ("create", created.alert_id.as_str())
-    );
-    assert_eq!(entries[0].disclosed[0].what, "change");
+    assert_eq!((record.operation.as_str(), changed), ("create", vec![created.alert_id]));
 }
 
 #[tokio::test]
@@ -320,34 +303,6 @@ async fn whoever_submits_an_alert_does_not_approve_it() {
     let mut second_officer = approve(4);
     second_officer.context.as_mut().unwrap().officer_ref = "officer-8".into();
     assert_eq!(alerts.approve(second_officer).await.unwrap().into_inner().state(), pb::AlertState::Active);
-}
-
-#[tokio::test]
-async fn only_a_current_node_refuses_a_verified_review_for_its_feature_version() {
-    use alert_api::{ApiResult, OfficerPolicy, Verified};
-    struct Everybody;
-    impl OfficerPolicy for Everybody {
-        fn verify<'a>(
-            &'a self,
-            _: &'a super::Caller,
-            _: &'a str,
-        ) -> alert_runtime::backend::BoxFuture<'a, ApiResult<Option<Verified>>> {
-            Box::pin(async {
-                Ok(Some(Verified { name: "officer-1".into(), by: "certificate".into(), ..Default::default() }))
-            })
-        }
-
-        fn guards_reviews(&self) -> bool {
-            true
-        }
-    }
-    let world = World::new();
-    world.api.officer_policy().get_or_init(|| std::sync::Arc::new(Everybody));
-    let mut alerts = world.alerts(nca()).await;
-    let submit = pb::SubmitRequest { context: change(1), alert_id: world.create(1, "arrest"), ..Default::default() };
-    assert_eq!(refusal_code(alerts.submit(submit.clone()).await), "OFFICER_UNVERIFIED");
-    *world.store.no_quorum.lock() = true;
-    assert_eq!(alerts.submit(submit).await.unwrap_err().code(), tonic::Code::Unavailable);
 }
 
 #[tokio::test]
@@ -512,7 +467,8 @@ async fn a_hit_is_between_its_reporter_and_the_owner() {
     assert!(stranger.list(list).await.unwrap().into_inner().hits.is_empty());
     for alert_id in [seen, String::new()] {
         let unanswered = pb::ListHitsRequest { alert_id, ..unanswered(context()) };
-        assert!(owner.list(unanswered).await.unwrap().into_inner().hits.is_empty());
+        // The reporter wrote last, so it is the owner's turn again.
+        assert_eq!(owner.list(unanswered).await.unwrap().into_inner().hits.len(), 1);
     }
 }
 

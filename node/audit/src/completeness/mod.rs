@@ -59,7 +59,6 @@ pub struct Facts {
     reporters: BTreeSet<(u64, u64)>,
     /// The final gaps of earlier queries.
     earlier: Vec<Gap>,
-    has_silent_node: bool,
 }
 
 /// The verdict on an answer.
@@ -67,14 +66,12 @@ pub struct Facts {
 pub struct Assessment {
     /// Each gap, with its acceptance if it has one.
     pub gaps: Vec<(Gap, Option<pb::AcceptedAuditGap>)>,
-    /// A node of release 0.1.0 has answered, which reports no gaps.
-    pub has_silent_node: bool,
 }
 
 impl Assessment {
     /// True if no record can be missing. An accepted gap is still a gap.
     pub fn is_complete(&self) -> bool {
-        self.gaps.is_empty() && !self.has_silent_node
+        self.gaps.is_empty()
     }
 
     /// True if no auditor has accepted some gap.
@@ -98,11 +95,10 @@ impl Facts {
         Self { archives, ..Self::new(Scope::Archives, from_ms..u64::MAX) }
     }
 
-    /// Adds what a node says of itself in one page. Nodes of release 0.1.0 say nothing.
+    /// Adds what a node says of itself in one page.
     pub fn add_node(&mut self, node: Option<pb::AuditCoverage>) {
         let Some(mut node) = node else {
-            self.has_silent_node = true;
-            return;
+            return self.add_unreachable("a node", "its response does not say which records it has");
         };
         // One node answers for its earlier ids too.
         let (scope, own_id) = (self.scope, first_id(node.node_id));
@@ -141,7 +137,6 @@ impl Facts {
 
     /// Adds the gaps of an earlier query of the same logs.
     pub fn add_earlier(&mut self, earlier: Self) {
-        self.has_silent_node |= earlier.has_silent_node;
         self.earlier = earlier.gaps();
         if self.accepted.is_empty() {
             self.accepted = earlier.accepted;
@@ -198,7 +193,7 @@ impl Facts {
             (gap, acceptance)
         };
         let gaps = self.gaps().into_iter().map(with_acceptance).collect();
-        Assessment { gaps, has_silent_node: self.has_silent_node }
+        Assessment { gaps }
     }
 
     /// True if a node has an archive that was not read. It may fill any gap, even one that is accepted.

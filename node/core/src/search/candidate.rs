@@ -1,6 +1,6 @@
 //! Builds the candidate that a caller sees for a matching alert.
 
-use alert_proto::Findings;
+use alert_proto::Note;
 use prost::Message;
 
 use super::{explain, run::Found};
@@ -44,20 +44,22 @@ impl CandidateScope<'_> {
     }
 
     /// What hides the alert from others, so that nobody takes it for one in force everywhere.
-    fn restrictions(&self, lifecycle: &pb::Lifecycle) -> impl Iterator<Item = String> {
+    fn add_restrictions(&self, lifecycle: &pb::Lifecycle, explanation: &mut pb::Explanation) {
         let effective = effective(lifecycle, self.rules, self.now_ms);
         let (suspended_in, territories) = (effective.suspended_in, self.viewer.territories());
-        let suspended = if suspended_in.contains(EVERYWHERE) || !suspended_in.is_disjoint(territories) {
-            Some(explain::SUSPENDED.to_owned())
+        if suspended_in.contains(EVERYWHERE) || !suspended_in.is_disjoint(territories) {
+            explanation.add_note(Note::Suspended);
         } else if self.viewer.agreement().is_none() && territories.iter().eq([self.rules.home()]) {
             // Whoever stands in no single jurisdiction may be in one of these. A partner is not told, wherever its agreement places it.
             let jurisdictions = self.rules.jurisdictions().into_iter();
             let parts: Vec<_> = jurisdictions.filter(|territory| suspended_in.contains(*territory)).collect();
-            (!parts.is_empty()).then(|| format!("{} {}", explain::SUSPENDED_IN, parts.join(", ")))
-        } else {
-            None
-        };
-        suspended.into_iter().chain(effective.blocked.then(|| explain::BLOCKED.to_owned()))
+            explanation
+                .notes
+                .extend((!parts.is_empty()).then(|| format!("{} {}", explain::SUSPENDED_IN, parts.join(", "))));
+        }
+        if effective.blocked {
+            explanation.add_note(Note::Blocked);
+        }
     }
 }
 
@@ -117,14 +119,17 @@ pub fn to_proto(found: &Found, scope: &CandidateScope<'_>) -> Result<pb::Candida
             token.matched.clear();
         }
     }
-    explanation.notes.extend(alert.lifecycle.iter().flat_map(|lifecycle| scope.restrictions(lifecycle)));
+    alert.lifecycle.iter().for_each(|lifecycle| scope.add_restrictions(lifecycle, &mut explanation));
     // A flag that the owner set for a partner's territory replaces the text too.
-    if shown.ground != ActionGround::Own && scope.viewer.agreement().is_none() {
-        explanation.notes.extend(alert.action.as_ref().and_then(owners_text));
+    if shown.ground != ActionGround::Own
+        && scope.viewer.agreement().is_none()
+        && let Some(text) = alert.action.as_ref().and_then(owners_text)
+    {
+        explanation.add_note(Note::OwnersText(text));
     }
     if subject::is_misused(&found.identity_kind, scope.rules) {
         let victims = tell_apart(&found.stored.alert, scope.viewer)?.unwrap_or_default().victims;
-        explanation.notes.extend(victims.iter().map(|it| [Findings::TELL_APART, &it.how_to_tell_apart].concat()));
+        victims.iter().for_each(|it| explanation.add_note(Note::TellApart(&it.how_to_tell_apart)));
     }
     let identity_kind = Some(found.identity_kind.as_str()).filter(|kind| !kind.is_empty());
     let title = source_title.unwrap_or(&found.title);

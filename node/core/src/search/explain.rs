@@ -62,16 +62,10 @@ pub const DOCUMENT_TYPE: &str = "document-type";
 /// Adjustment of a number: another make, model or calibre.
 pub const MAKE: &str = "make";
 
-/// Note: the alert is suspended where the caller stands, and shown to its owner's side alone.
-pub const SUSPENDED: &str = "SUSPENDED here, and visible only to the owner's side";
 /// Note, with the territories behind it: the alert is suspended in a part of the United Kingdom where the caller may stand.
 pub const SUSPENDED_IN: &str = "SUSPENDED in";
-/// Note: the alert is blocked, and shown to its owner's side alone.
-pub const BLOCKED: &str = "BLOCKED, and visible only to the owner's side";
 /// Note of a live source before release 0.6.0: the alert's expiry is due, but has not been applied yet.
 pub const EXPIRED: &str = "the alert has expired and awaits removal";
-/// The notes that say that an alert is not in force.
-pub const NOT_IN_FORCE: [&str; 3] = [SUSPENDED, BLOCKED, EXPIRED];
 
 /// Truncation: more candidates than asked for.
 pub const LIMIT_CANDIDATES: &str = "candidates";

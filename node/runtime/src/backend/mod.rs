@@ -271,6 +271,8 @@ pub struct AuditEntry {
     pub outcome: tonic::Code,
     /// Whatever the outcome, it may have changed what nothing else tells of: all that was asked is kept.
     pub may_have_changed: bool,
+    /// Only a closing record has them.
+    pub members: Vec<pb::AuditMember>,
 }
 
 /// What was found in a stretch of the audit log.

@@ -25,6 +25,7 @@ pub fn record_of(entry: AuditEntry, node: &str) -> pb::AuditRecord {
         asked: entry.asked,
         disclosed: entry.disclosed,
         revision: entry.revision,
+        members: entry.members,
         outcome: format!("{:?}", entry.outcome),
         ..Default::default()
     };

@@ -266,6 +266,7 @@ async fn the_head_of_every_node_s_audit_log_is_anchored_and_checked_on_each() {
             outcome: Code::Ok,
             officer_verified_by: String::new(),
             may_have_changed: false,
+            members: Vec::new(),
         };
         world.assembly(id).audit.record_all(vec![entry; id as usize * 10]).await.unwrap();
     }

@@ -49,7 +49,7 @@ impl Filter {
 
     /// The filter with its codes spelt as in the lists of `reading`. Refuses a value that could only give an empty
     /// result.
-    pub fn resolve(&self, api: &Api, reading: &Reading) -> ApiResult<Self> {
+    pub(crate) fn resolve(&self, api: &Api, reading: &Reading) -> ApiResult<Self> {
         self.check_rights(&reading.viewer)?;
         // Partners cannot read the code lists, so they are offered the values of their agreement.
         let granted = Self::granted(reading.agreement.as_deref());
@@ -107,7 +107,7 @@ impl Filter {
     }
 
     /// True when it looks at more than the label.
-    pub fn needs_record(&self) -> bool {
+    pub(crate) fn needs_record(&self) -> bool {
         self.expires_before_ms.is_some()
     }
 
@@ -123,7 +123,7 @@ impl Filter {
     }
 
     /// The alerts that it takes among those with these labels.
-    pub fn selection(&self, labels: Vec<LabelId>) -> Selection {
+    pub(crate) fn selection(&self, labels: Vec<LabelId>) -> Selection {
         Selection::new(labels, self.expires_before_ms)
     }
 }

@@ -171,6 +171,7 @@ impl Courier {
             outcome: tonic::Code::Ok,
             officer_verified_by: String::new(),
             may_have_changed: false,
+            members: Vec::new(),
         }
     }
 

@@ -13,7 +13,7 @@ use alert_core::{
     pb,
     state::exchange::{Incoming, reference_of},
 };
-use alert_proto::reflect::each_message;
+use alert_proto::{Note, reflect::each_message};
 use prost::Message;
 
 use super::{courier::Here, terms::Terms};
@@ -125,7 +125,9 @@ fn foreign_action(told: pb::ActionSection, here: &Here) -> pb::ActionSection {
     if asked.action.as_ref().is_none_or(is_known) {
         return asked;
     }
-    let text = owners_text(&asked).map(|it| it[..it.floor_char_boundary(LONG_TEXT_BYTES_MAX)].to_owned());
+    let text = owners_text(&asked)
+        .map(|it| Note::OwnersText(it).sentence())
+        .map(|it| it[..it.floor_char_boundary(LONG_TEXT_BYTES_MAX)].to_owned());
     pb::ActionSection {
         texts: Vec::from_iter(text.map(|text| pb::LocalisedText { language: "en".into(), text })),
         ..shown

@@ -39,7 +39,9 @@ pub fn by_query(reading: &Reading, query: &pb::Query) -> Option<pb::Fault> {
 }
 
 fn closed_to_purpose(source: &str) -> pb::Fault {
-    warning(format!("{source} was not asked: {}", Findings::CLOSED_TO_PURPOSE))
+    // Clients of release 0.5.0 recognise it by these words.
+    let message = format!("{source} was not asked: it is not open to this purpose");
+    pb::Fault { field_path: Findings::PURPOSE_FIELD.into(), ..warning(message) }
 }
 
 /// The warnings for followed sources that the call's purpose excludes. Partners get none of their alerts, and a

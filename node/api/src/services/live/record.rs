@@ -1,6 +1,4 @@
 //! `Get` and hits on the alert of a live source. A hit is stored here, and the leader delivers it.
-//!
-//! Before feature version 3, a report goes straight to the source, and its id is "SOURCE:TOKEN". Such ids stay valid.
 
 use alert_core::{
     alert::{Partition, Passage, canonicalise, is_urgent, rules::lists, validate::validate_hit},
@@ -8,25 +6,15 @@ use alert_core::{
     state::exchange::{Delivery, ExchangeCommand},
 };
 use alert_runtime::backend::Level;
-use data_encoding::BASE32_DNSSEC;
 use prost::Message;
 
-use super::{Access, RemoteId, entitled, has_ended, passage, purpose, relay::Relay, untrusted};
+use super::{Access, RemoteId, entitled, has_ended, passage, purpose, relay::Relay};
 use crate::{
     errors::{ApiError, ApiResult, ErrorCode},
-    outbound::{
-        link::{Failure, Lane},
-        outgoing::Outgoing,
-    },
-    pipeline::{api::Api, call::Call, read::Reading, redact::free_text, write::NO_ID},
-    request::tokens::TokenKind,
+    outbound::link::{Failure, Lane},
+    pipeline::{api::Api, call::Call, read::Reading, write::NO_ID},
     services::hits::naming_officer,
 };
-
-/// The content of the hit id that a caller gets: the source's name, its id of the hit, the reporter's authority, and
-/// whether the reporter may know of covert alerts. The source sees all our callers as one, so it cannot keep one
-/// authority's hits from another.
-type HitToken = (String, String, String, bool);
 
 impl Api {
     pub(crate) async fn get_remote(
@@ -66,55 +54,6 @@ impl Api {
         let receipt = self.receipt_from(call, "hit.receipt", &told.receipt)?.0;
         let judged = for_outbox(relay, alert, pb::Hit { receipt, conversation: naming_officer(call), ..hit }).await;
         self.change_hit(call, reading.clone(), judged.map(|it| (it.into(), Vec::new()))).await
-    }
-
-    /// Adds the reporter's message to a hit.
-    pub(crate) async fn converse_remote(
-        &self,
-        call: &Call,
-        hit: RemoteId<'_>,
-        text: &str,
-    ) -> ApiResult<pb::HitResponse> {
-        if text.trim().is_empty() {
-            return Err(ApiError::field("text", "REQUIRED", "the message text is required"));
-        }
-        let text = free_text("text", text)?;
-        let reading = self.reading_at(call, Level::Linearizable).await?;
-        let relay = self.relay_to(call, &reading, "hit_id", hit)?;
-        let request = pb::ConverseRequest { context: None, hit_id: self.open_hit_id(relay, hit)?, text };
-        self.change_remote_hit(relay, request, "hit").await
-    }
-
-    pub(crate) async fn get_remote_hit(
-        &self,
-        call: &Call,
-        id: RemoteId<'_>,
-        options: Option<&pb::ReadOptions>,
-    ) -> ApiResult<pb::HitResponse> {
-        let reading = self.reading(call, options).await?;
-        let relay = self.relay_to(call, &reading, "hit_id", id)?;
-        let request = pb::GetHitRequest { hit_id: self.open_hit_id(relay, id)?, ..Default::default() };
-        let hit = relay.send(Lane::Single, request, |response| untrusted::hit(response, relay.source)).await?;
-        let hit = self.shown_remote(relay, hit.map_err(|failure| error(relay, failure, "hit"))?);
-        let answer = self.disclose_remote(relay, options, "hit_id", id, given(&hit.alert_id, hit.version_seen)).await?;
-        Ok(pb::HitResponse { answer: Some(answer), hit: Some(hit) })
-    }
-
-    /// The source applies a retry at most once, by its request id.
-    async fn change_remote_hit<M: Outgoing<Answer = pb::HitResponse>>(
-        &self,
-        relay: Relay<'_>,
-        request: M,
-        subject: &str,
-    ) -> ApiResult<pb::HitResponse> {
-        let hit = relay.send(Lane::Single, request, |response| untrusted::hit(response, relay.source)).await?;
-        let hit = hit.map_err(|failure| {
-            let maybe_applied = matches!(failure, Failure::TimedOut | Failure::Unreachable | Failure::Malformed);
-            Box::new(ApiError { maybe_applied, ..*error(relay, failure, subject) })
-        })?;
-        let disclosed = vec![given(&hit.alert_id, hit.version_seen)];
-        let answer = self.written_all(relay.call, relay.reading.handle.meta.revision, disclosed).await?;
-        Ok(pb::HitResponse { answer: Some(answer), hit: Some(self.shown_remote(relay, hit)) })
     }
 
     /// The source that `id` names, if the caller may ask it. `field` is where the request has the id.
@@ -159,35 +98,6 @@ impl Api {
             return Err(error(relay, Failure::NotInForce, field));
         }
         self.disclose(call, reading, vec![disclosed]).await
-    }
-
-    /// The hit with the id and the reporter that our caller knows it by.
-    fn shown_remote(&self, relay: Relay<'_>, hit: pb::Hit) -> pb::Hit {
-        let (source, caller) = (&relay.source.name, relay.call.caller());
-        let token: HitToken = (source.clone(), hit.id, caller.authority.clone(), caller.role.sees_covert());
-        let sealed = self.sealer().seal(TokenKind::RemoteHit, &self.store().cluster(), token);
-        pb::Hit {
-            id: format!("{source}:{}", BASE32_DNSSEC.encode(&sealed)),
-            reported_by: Some(pb::Party::new(relay.reading.rules.home())),
-            reporting_authority: Some(pb::Code::new(lists::AUTHORITY, &caller.authority)),
-            ..hit
-        }
-    }
-
-    /// The source's own id of a hit that the caller's authority reported.
-    fn open_hit_id(&self, relay: Relay<'_>, hit: RemoteId<'_>) -> ApiResult<String> {
-        let caller = relay.call.caller();
-        let sealed = BASE32_DNSSEC.decode(hit.id.as_bytes()).unwrap_or_default();
-        match self.sealer().open::<HitToken>(TokenKind::RemoteHit, &self.store().cluster(), &sealed) {
-            Ok((source, id, authority, may_be_covert))
-                if source == relay.source.name
-                    && authority == caller.authority
-                    && (caller.role.sees_covert() || !may_be_covert) =>
-            {
-                Ok(id)
-            }
-            _ => Err(ApiError::not_found("hit")),
-        }
     }
 }
 

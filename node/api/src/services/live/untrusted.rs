@@ -13,10 +13,10 @@ use alert_core::{
     },
     limits::LONG_TEXT_BYTES_MAX,
     pb,
-    search::explain::NOT_IN_FORCE,
+    search::explain::EXPIRED,
 };
 use alert_proto::{
-    Findings,
+    Note,
     reflect::{Reflect, each_text},
 };
 use prost::Message;
@@ -109,24 +109,33 @@ fn candidate(mut found: pb::Candidate, source: &pb::LiveSource, rules: &RuleSet)
     let asked = pb::ActionSection { action: found.action, texts: found.action_texts, local_effects: Vec::new() };
     let (asked, shown) = actions(asked, rules);
     // The source's other notes could imitate ours.
-    let explanation = found.explanation.unwrap_or_default();
-    let notes = NOT_IN_FORCE.iter().filter(|known| explanation.notes.iter().any(|note| note == *known));
-    let mut notes = Vec::from_iter(notes.map(|note| format!("the source says: {note}")));
+    let told = found.explanation.unwrap_or_default();
+    let (typed, said) = (told.typed_notes(), |note: &str| format!("the source says: {note}"));
+    let not_in_force = typed.iter().filter(|it| matches!(it, Note::Suspended | Note::Blocked));
+    let mut explanation = pb::Explanation {
+        notes: not_in_force.map(|it| said(&it.sentence())).collect(),
+        is_suspended: typed.contains(&Note::Suspended),
+        is_blocked: typed.contains(&Note::Blocked),
+        owners_text: String::new(),
+        tell_apart: Vec::new(),
+        ..told.clone()
+    };
+    explanation.notes.dedup();
+    explanation.notes.extend(told.notes.iter().any(|it| it == EXPIRED).then(|| said(EXPIRED)));
     if shown.action != asked.action {
-        let text = owners_text(&asked);
-        let action = asked.action.filter(|action| is_known_action(&action.value, rules));
+        let action = asked.action.as_ref().filter(|action| is_known_action(&action.value, rules));
         let action = action.map_or("an unknown action".to_owned(), |action| format!("'{}'", action.value));
-        notes.push(format!("the source asks for {action}, which has no effect in this country"));
-        notes.extend(text);
+        explanation.notes.push(format!("the source asks for {action}, which has no effect in this country"));
+        owners_text(&asked).into_iter().for_each(|text| explanation.add_note(Note::OwnersText(text)));
     }
-    notes.extend(explanation.notes.iter().filter(|it| it.starts_with(Findings::TELL_APART)).cloned());
-    notes.extend(found.has_photo.then(|| "the source has a photo: ask the owner for it".into()));
+    typed.iter().filter(|it| matches!(it, Note::TellApart(_))).for_each(|it| explanation.add_note(*it));
+    explanation.notes.extend(found.has_photo.then(|| "the source has a photo: ask the owner for it".into()));
     Some(pb::Candidate {
         alert_id,
         // A hit report needs a version.
         version: found.version.max(1),
         score: found.score.min(SCORE_MAX),
-        explanation: Some(pb::Explanation { notes, ..explanation }),
+        explanation: Some(explanation),
         action: shown.action,
         action_texts: shown.texts,
         owner: Some(foreign_owner(found.owner, source, rules.home())),

@@ -149,17 +149,14 @@ async fn a_gap_of_a_covert_list_reaches_only_the_feeds_that_may_see_the_list() {
 
 #[tokio::test(start_paused = true)]
 async fn a_sync_that_may_be_a_delta_keeps_the_gap_of_every_read() {
-    for level in [3, 4] {
-        let world = States::new().gb;
-        world.run(nca(), Command::Enable { level });
-        let id = listed(&world, 1, "arrest");
-        for (rejected, has_gap) in [(Some(1), true), (Some(0), true), (None, false), (Some(0), false)] {
-            let sync = rejected.map(|rejected| pb::SourceSync { list_date: None, entries: 9, rejected });
-            let (source, forget) = ("LIST".into(), sync.is_none());
-            let request = pb::PutSourceRequest { context: context(), source, sync, forget, max_age: None };
-            call(&world, nca(), request).await.unwrap();
-            assert_every_read_has(&world, &id, has_gap.then_some(Gap::ENTRIES_REJECTED).as_slice()).await;
-        }
+    let world = States::new().gb;
+    let id = listed(&world, 1, "arrest");
+    for (rejected, has_gap) in [(Some(1), true), (Some(0), true), (None, false), (Some(0), false)] {
+        let sync = rejected.map(|rejected| pb::SourceSync { list_date: None, entries: 9, rejected });
+        let (source, forget) = ("LIST".into(), sync.is_none());
+        let request = pb::PutSourceRequest { context: context(), source, sync, forget, max_age: None };
+        call(&world, nca(), request).await.unwrap();
+        assert_every_read_has(&world, &id, has_gap.then_some(Gap::ENTRIES_REJECTED).as_slice()).await;
     }
 }
 

@@ -90,14 +90,18 @@ async fn each_role_gets_the_same_answer_from_stored_and_remote_alerts() {
 
 #[tokio::test(start_paused = true)]
 async fn purposes_are_enforced_and_reach_the_alerts_from_before_the_upgrade() {
-    let world = World::new();
+    let world = World::below_floor();
     let create = |number: u8| {
         let mut alert = person(number.into(), "arrest");
         core(&mut alert).purposes = codes("purpose", &["missing-persons"]);
         world.create_alert(number, alert)
     };
     let ids: Vec<_> = (1..=200).map(create).collect();
-    world.run(nca(), Command::Enable { level: 3 });
+    for level in [4, alert_core::state::FLOOR_LEVEL] {
+        assert_eq!(call(&world, officer(), by_passport(1)).await.unwrap_err(), "NODE_NOT_READY");
+        assert_eq!(call(&world, nca(), crate::create(1, 1)).await.unwrap_err(), "NODE_NOT_READY");
+        world.run(nca(), Command::Enable { level });
+    }
     while alert_core::state::next_due_ms(&world.store.view()).unwrap() == Some(0) {
         world.run(nca(), Command::Due);
     }

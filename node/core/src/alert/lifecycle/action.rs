@@ -67,10 +67,10 @@ pub fn action_for(alert: &pb::Alert, territories: &BTreeSet<String>, rules: &Rul
     }
 }
 
-/// The note that carries the owner's text while another action is shown. The text may warn of a danger.
-pub fn owners_text(section: &pb::ActionSection) -> Option<String> {
+/// The owner's text, for a note while another action is shown. It may warn of a danger.
+pub fn owners_text(section: &pb::ActionSection) -> Option<&str> {
     let english = section.texts.iter().find(|it| it.language.split('-').next() == Some("en"));
-    Some([alert_proto::Findings::OWNERS_TEXT, &english.or(section.texts.first())?.text].concat())
+    Some(&english.or(section.texts.first())?.text)
 }
 
 fn flagged(

@@ -143,7 +143,7 @@ proptest! {
         let mut reader = Reader::new(TODAY);
         let row = format!("{surname},{given},{day:02}/{month:02}/{year},{number}");
         reader.read("list", Cursor::new(format!("Surname,Forenames,Date of birth,Document number\n{row}\n")));
-        let is_doubted = reader.finish()[0].travellers.iter().any(|it| !it.problems.is_empty());
+        let is_doubted = reader.into_lists()[0].manifest.travellers.iter().any(|it| !it.problems.is_empty());
 
         let names = if is_joined { vec![format!("{given} {surname}")] } else { vec![given.clone(), surname.clone()] };
         let query = pb::Query {

@@ -2,6 +2,8 @@
 
 use std::{cell::RefCell, collections::BTreeSet};
 
+use alert_proto::Note;
+
 use super::store::*;
 use crate::{
     alert::{Agreement, Partition, Role, Viewer},
@@ -411,15 +413,16 @@ fn a_partners_candidate_has_only_the_fields_of_its_agreement() {
 
 #[test]
 fn the_owners_side_is_told_that_a_candidate_is_suspended_or_blocked_and_no_partner_is() {
+    let [suspended, blocked] = [Note::Suspended, Note::Blocked].map(Note::sentence);
     use pb::RestrictionKind::{Blocked, Suspended};
     let bureau = || Viewer::new(caller("GB", Role::Bureau), None);
     for (viewer, kind, territory, notes) in [
-        (bureau(), Suspended, None, vec![explain::SUSPENDED]),
-        (bureau(), Suspended, party("GB"), vec![explain::SUSPENDED]),
+        (bureau(), Suspended, None, vec![suspended.as_str()]),
+        (bureau(), Suspended, party("GB"), vec![suspended.as_str()]),
         (bureau(), Suspended, party("GB-SCT"), vec!["SUSPENDED in GB-SCT"]),
         (partner_in("GB"), Suspended, party("GB-SCT"), vec![]),
         (bureau(), Suspended, party("FR"), vec![]),
-        (bureau(), Blocked, None, vec![explain::BLOCKED]),
+        (bureau(), Blocked, None, vec![blocked.as_str()]),
     ] {
         let territories = territory.into_iter().collect();
         let restriction = pb::Restriction { kind: kind as i32, territories, ..Default::default() };
