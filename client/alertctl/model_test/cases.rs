@@ -183,6 +183,13 @@ fn an_import_after_two_restores_is_compared_with_the_restored_line() {
 }
 
 #[test]
+fn a_sync_that_revives_an_alert_keeps_the_last_imported_line() {
+    let (put, import) = (Step::Put(line(OWN, 1, 0)), Step::Import(line(OWN, 1, 0)));
+    let (cancel, list) = (Step::Cancel(FIRST, "duplicate"), sync([line(OWN, 1, 0)]));
+    check([put.clone(), import.clone(), cancel, put, Step::Restore(4), list, import]);
+}
+
+#[test]
 fn a_revert_that_allows_a_partner_in_place_of_the_owner_sets_no_limit() {
     let allowing = |barriers| Content { barriers, ..line(OWN, 1, 0) };
     let revert = Step::Revert { alert: FIRST, to: 1, revive: false };

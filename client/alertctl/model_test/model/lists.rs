@@ -76,9 +76,12 @@ impl Model {
         let (holder, is_synced) = (self.holder(line.key), guesses.is_some());
         let name = holder.map_or(Name { step: self.step, reference: line.key.reference }, |it| it.name);
         let (before, reference_before) = (holder.cloned(), self.references.get(&line.key).copied());
+        // A sync revives an ended alert by creating one, which leaves the last imported line as it is.
+        let is_revival = is_synced && before.is_none() && !self.is_decided(line.key);
+        let revived = reference_before.filter(|it| is_revival && line.version <= it.version);
         let outcome = self.write(name, Version { content: line, synced: is_synced.then_some(line) }, guesses);
         if matches!(outcome, Outcome::Done | Outcome::Restricted) {
-            self.set_line(name, Some((line, is_synced)));
+            self.set_line(name, revived.map_or(Some((line, is_synced)), |it| it.line));
             self.note_change(name, before.as_ref(), reference_before);
         }
         outcome
