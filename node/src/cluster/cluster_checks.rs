@@ -83,12 +83,7 @@ impl ClusterChecks {
     pub async fn may_stop(&self, ids: &[u64]) -> Result<(), String> {
         let others = self.node.pongs().await.into_iter().filter_map(|(id, pong)| Some((id, pong?.condition)));
         let connected = others.chain([(self.node.id(), Some(self.condition()))]).collect();
-        may_stop(ids, self.node.view().membership().membership().get_joint_config(), &ready(&connected)).map_err(
-            |reason| {
-                let has_old = connected.values().any(Option::is_none);
-                reason + if has_old { "; a release before 0.3.0 does not report its readiness" } else { "" }
-            },
-        )
+        may_stop(ids, self.node.view().membership().membership().get_joint_config(), &ready(&connected))
     }
 
     pub(super) async fn check_unused(&self, certificate: &Issued) -> Result<(), AdminError> {

@@ -187,11 +187,7 @@ async fn admit(node: &RaftNode, request: &pb::JoinRequest, deadline: Deadline) -
             "the data directory of node {id} belonged to an earlier member; a node must join with empty directories"
         )));
     }
-    let Some(advertised) = hello.advertisement else {
-        // Release 0.1.0 does not describe itself, so the operator's values count.
-        let pb::JoinRequest { name, raft_address, client_address, data_centre, .. } = request.clone();
-        return Ok(Node { raft_address, client_address, name, data_centre, incarnation: hello.incarnation });
-    };
+    let advertised = hello.advertisement.ok_or_else(|| refused(format!("node {id} does not state its addresses")))?;
     check_given(request, &advertised)?;
     // The given address may be another name for the node. The advertised one is stored, so that one must work.
     let target = PeerTarget { node_id: id, address: advertised.raft_address.clone() };

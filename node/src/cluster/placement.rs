@@ -228,14 +228,9 @@ impl Placement {
     }
 }
 
-/// Release 0.3.0 reports a latency only if it would lead. Earlier ones report nothing.
+/// A peer that makes no offer is not chosen.
 fn offer_of(peer: &Measured) -> Offer {
-    let fitness = match peer.condition {
-        Some(condition) if !condition.is_ready => Fitness::Unfit,
-        Some(_) if peer.leader_latency.is_none() => Fitness::Impaired,
-        _ => Fitness::Fit,
-    };
-    peer.offer.unwrap_or(Offer { fitness, latency: peer.leader_latency })
+    peer.offer.unwrap_or(Offer { fitness: Fitness::Unfit, latency: None })
 }
 
 /// The task that acts on the ranking.

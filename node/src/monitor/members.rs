@@ -33,8 +33,7 @@ impl MemberGauges {
             let link = node.peers().measured(*id).filter(|_| *id != node.id());
             let is_ready = match link {
                 _ if *id == node.id() => admin.checks.is_ready(),
-                // A release before 0.3.0 does not report its readiness.
-                Some(link) => link.condition.is_none_or(|it| it.is_ready),
+                Some(link) => link.condition.is_some_and(|it| it.is_ready),
                 None => false,
             };
             export(&labels, is_witness.then_some(f64::from(is_ready)), link.map(|it| it.round_trip.as_secs_f64()));

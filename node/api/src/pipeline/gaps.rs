@@ -201,7 +201,7 @@ impl Api {
                 let reason = if record.sync.rejected == 0 {
                     "its sync is running, or was interrupted"
                 } else if reading.keeps(record) && record.missing.is_empty() {
-                    "some of its entries could not be stored; sync the whole list with release 0.4.0 or later"
+                    "some of its entries could not be stored; sync the whole list"
                 } else {
                     "some of its entries could not be stored, or its last sync was taken back"
                 };
