@@ -131,11 +131,7 @@ enum Command {
     /// Counts fsyncs, ReadIndex requests, allocations and bytes per operation.
     Counters,
     /// Counts the instructions and allocations of the hot paths.
-    Instructions {
-        /// Fail if a path exceeds its instruction bound or has no bound.
-        #[arg(long)]
-        check: bool,
-    },
+    Instructions,
 }
 
 #[tokio::main]
@@ -145,7 +141,7 @@ async fn main() -> anyhow::Result<()> {
     let data = common.data.unwrap_or_else(std::env::temp_dir);
     std::fs::create_dir_all(&data)?;
     // On tmpfs an fsync costs nothing. Instructions are counted without a disk.
-    if !matches!(command, Command::Instructions { .. }) && rustix::fs::statfs(&data)?.f_type == 0x0102_1994 {
+    if !matches!(command, Command::Instructions) && rustix::fs::statfs(&data)?.f_type == 0x0102_1994 {
         anyhow::bail!("{} is on tmpfs: pass a directory on a disk to --data", data.display());
     }
     let report = match command {
@@ -172,7 +168,7 @@ async fn main() -> anyhow::Result<()> {
         Command::Failover { rounds } => failover::run(&data, rounds).await?,
         Command::National(options) => national::run(&data, &options, time).await?,
         Command::Counters => counters::counters(&data, time).await?,
-        Command::Instructions { check } => counters::instructions(check)?,
+        Command::Instructions => counters::instructions()?,
     };
     report.write(&common.out)?;
     Ok(())

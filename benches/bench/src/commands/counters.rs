@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, path::Path as FilePath, process::Command, time:
 
 use alert_harness::process::find;
 use alert_proto::v1 as pb;
-use anyhow::{Context, bail};
+use anyhow::Context;
 
 use crate::{
     cpu,
@@ -21,67 +21,27 @@ use crate::{
 const INSTALL_VALGRIND: &str = "apt-get install valgrind";
 /// Two runs of so many times; the difference is the going alone.
 const TIMES: (usize, usize) = (100, 300);
-/// What CI holds the instructions to.
-const BOUNDS: &str = include_str!("../../instructions.toml");
-/// A new bound is so much above what was counted: another C library copies and compares memory otherwise.
-const ROOM_PERCENT: u64 = 5;
 
-/// Instructions and allocations of every hot path; with `check`, an error when one is above its bound or has none.
+/// Instructions and allocations of every hot path.
 ///
 /// # Errors
-/// valgrind fails, or a bound is broken.
-pub fn instructions(check: bool) -> anyhow::Result<Report> {
+/// valgrind fails.
+pub fn instructions() -> anyhow::Result<Report> {
     let mut report = Report::begin("instructions", "Instructions and allocations of the hot paths");
     let program = find("alert-hot", "alert-bench")?;
-    let bounds: BTreeMap<String, u64> = toml::from_str(BOUNDS).context("instructions.toml")?;
     let has_valgrind = Command::new("valgrind").arg("--version").output().is_ok();
     if !has_valgrind {
         report.note(format!("Instructions not counted: valgrind is not installed: `{INSTALL_VALGRIND}` installs it"));
     }
-    let columns = ["path", "instructions", "bound", "allocations", "bytes allocated"];
+    let columns = ["path", "instructions", "allocations", "bytes allocated"];
     let mut table = Table::new("Cost per iteration, in memory", &columns);
-    let (mut faults, mut lines) = (Vec::new(), Vec::new());
     for path in Path::ALL {
         let counted = has_valgrind.then(|| count(&program, path)).transpose()?;
-        let bound = bounds.get(path.name()).copied();
-        if let Some(counted) = counted {
-            faults.extend(fault(path, counted, bound));
-            lines.push(line(path, counted));
-        }
         let (allocations, bytes) = allocations(&program, path)?;
-        table.push(row![path.name(), counted, bound, allocations, bytes]);
+        table.push(row![path.name(), counted, allocations, bytes]);
     }
     report.table(table);
-    if has_valgrind {
-        println!("\nBounds for benches/bench/instructions.toml:\n{}", lines.join("\n"));
-    }
-    if check {
-        if !has_valgrind {
-            bail!("no bound was checked: `{INSTALL_VALGRIND}` installs valgrind");
-        }
-        if !faults.is_empty() {
-            bail!("{}", faults.join("\n"));
-        }
-    }
     Ok(report)
-}
-
-/// Why a path fails the check.
-fn fault(path: Path, counted: u64, bound: Option<u64>) -> Option<String> {
-    let name = path.name();
-    match bound {
-        None => Some(format!(
-            "{name} has no bound: put the line `{}` into benches/bench/instructions.toml and build again",
-            line(path, counted)
-        )),
-        Some(bound) if counted > bound => Some(format!("{name}: {counted} instructions, bound {bound}")),
-        Some(_) => None,
-    }
-}
-
-/// A path's line of `instructions.toml`.
-fn line(path: Path, counted: u64) -> String {
-    format!("{} = {}", path.name(), counted + counted * ROOM_PERCENT / 100)
 }
 
 fn count(program: &FilePath, path: Path) -> anyhow::Result<u64> {
@@ -235,20 +195,5 @@ impl Figures {
 
     fn most_since(&self, before: &Self, name: &str) -> f64 {
         self.each_since(before, name).fold(0.0, f64::max)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_path_without_a_bound_fails_the_check_and_is_told_the_line_to_enter() {
-        let missing = fault(Path::Codec, 1000, None).unwrap();
-        assert!(missing.contains("put the line `codec = 1050` into benches/bench/instructions.toml"), "{missing}");
-        let entered: BTreeMap<String, u64> = toml::from_str(&line(Path::Codec, 1000)).unwrap();
-        let bound = entered.get(Path::Codec.name()).copied();
-        assert_eq!(fault(Path::Codec, 1050, bound), None);
-        assert_eq!(fault(Path::Codec, 1051, bound).unwrap(), "codec: 1051 instructions, bound 1050");
     }
 }

@@ -30,9 +30,7 @@ pub struct Measured {
     pub round_trip: Duration,
     /// See `PeerPong.leader_latency_us`.
     pub leader_latency: Option<Duration>,
-    /// `None` from a release before 0.3.0.
     pub condition: Option<pb::PeerCondition>,
-    /// `None` from a release before 0.4.0.
     pub offer: Option<Offer>,
     pub wants_to_stop: bool,
     /// It has searches of older data to check again.
