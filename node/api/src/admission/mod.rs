@@ -3,7 +3,7 @@
 //!
 //! * `account`: who pays for a resource, and how partners divide it
 //! * `share`: limits on in-flight requests per class; a caller below its fair share is still admitted
-//! * `fair_queue`: thread work, a few jobs at a time, round-robin by caller
+//! * `fair_queue`: thread work, a few jobs at a time; `schedule`: their order
 //! * `quota`: rate, burst and daily quotas per caller and per agreement
 //! * `request_memory`: the memory of gRPC requests that are being read or served
 //! * `connections`: connection slots of the client port; `multiplexed`: one multiplexed stream per connection
@@ -15,6 +15,7 @@ pub(super) mod connections;
 mod fair_queue;
 mod multiplexed;
 mod quota;
+mod schedule;
 mod share;
 
 use std::time::Duration;
@@ -33,6 +34,7 @@ use self::{
     fair_queue::Turns,
     multiplexed::StreamSlots,
     quota::{Quotas, Rate},
+    schedule::Length,
 };
 use super::{
     errors::{ApiError, ApiResult, ErrorCode},
@@ -54,6 +56,8 @@ pub enum Class {
     RequestBytes,
     /// Partners' writes in flight. It needs no worker either.
     PartnerWrite,
+    /// The work of a name search without a date of birth. It queues with [`Class::Search`], behind its caller's others.
+    UndatedSearch,
 }
 
 impl Class {
@@ -63,7 +67,7 @@ impl Class {
     pub fn name(self) -> &'static str {
         match self {
             Class::Linearizable => "linearizable",
-            Class::Search => "search",
+            Class::Search | Class::UndatedSearch => "search",
             Class::Batch => "batch",
             Class::Feed => "feed",
             Class::RequestBytes => "request-bytes",
@@ -143,7 +147,7 @@ impl Admission {
     pub fn new(limits: AdmissionLimits, writes_waiting_max: usize) -> Self {
         let most = |class| match class {
             Class::Linearizable => limits.linearizable_waiting_max,
-            Class::Search => limits.searches_waiting_max,
+            Class::Search | Class::UndatedSearch => limits.searches_waiting_max,
             Class::Batch => limits.batches_open_max,
             Class::Feed => limits.feeds_open_max,
             Class::RequestBytes => limits::REQUEST_BYTES_MAX,
@@ -222,9 +226,11 @@ impl Admission {
     /// Waits for the turn of one piece of work.
     ///
     /// # Errors
-    /// `OVERLOADED`: too much waits, and most of it is this caller's. `DEADLINE_EXCEEDED`.
+    /// `OVERLOADED`: too much waits, and most of it is this caller's; or a search would miss its deadline. `DEADLINE_EXCEEDED`.
     pub async fn turn(&self, class: Class, caller: Account, deadline: Deadline) -> ApiResult<Turn> {
         let workers = if caller.is_partner() { &self.partners } else { &self.national };
+        let (class, length) =
+            if class == Class::UndatedSearch { (Class::Search, Length::Long) } else { (class, Length::Short) };
         let turns = &workers.turns[class as usize];
         let reads = || {
             if caller.is_partner() {
@@ -234,11 +240,11 @@ impl Admission {
             }
         };
         if class == Class::Batch
-            && let Some(turn) = turns.take_unless(0).or_else(|| workers.spare.take_unless(reads()))
+            && let Some(turn) = turns.take_unless(caller, 0).or_else(|| workers.spare.take_unless(caller, reads()))
         {
             return Ok(turn);
         }
-        turns.wait(caller, deadline).await
+        turns.wait(caller, length, deadline).await
     }
 
     /// Counts calls of a caller.

@@ -141,11 +141,13 @@ impl Api {
                 self.answers(&reading, &request.sources, &parsed, request.max_candidates, &Gone::default())?;
             (reading, answers)
         } else {
+            let is_undated = parsed.persons.iter().any(|person| person.birth_date == Default::default());
+            let class = if is_undated { Class::UndatedSearch } else { Class::Search };
             let (asker, sources, max_candidates) = (self.clone(), request.sources.clone(), request.max_candidates);
             let work =
                 move |state: &Reading, gone: &Gone| asker.answers(state, &sources, &parsed, max_candidates, gone);
             // Boxed, so that the future of a number search stays small.
-            Box::pin(self.work_on(call, Class::Search, reading, work)).await?
+            Box::pin(self.work_on(call, class, reading, work)).await?
         };
         warnings.extend(second_look.map(left_out_warning));
         Ok(LocalResult { reading, sources, disclosed, warnings })
