@@ -112,12 +112,21 @@ pub struct StartOptions {
     /// Both always apply. A node is upgraded with the options file of its former release, which may have them.
     #[arg(long = "bar-removed", alias = "hold-feature-version", hide = true, action = clap::ArgAction::Count)]
     _always_on: u8,
+    /// Refused, because the callers that it named would fail without a word.
+    #[arg(long = "http-omit-verdict", env = "ALERTD_HTTP_OMIT_VERDICT", hide = true, value_parser = refuse_omitted_verdicts)]
+    _omit_verdict: Option<()>,
     /// Form a cluster at this feature version, as an older release would, to test an upgrade.
     #[arg(long, env = "ALERTD_FIRST_FEATURE_VERSION", hide = true)]
     first_feature_version: Option<u32>,
     /// Do not start unless a file system is mounted at each of these directories, separated by commas.
     #[arg(long, env = "ALERTD_REQUIRE_MOUNTS", value_name = "DIRECTORIES", value_delimiter = ',')]
     pub require_mounts: Vec<PathBuf>,
+}
+
+fn refuse_omitted_verdicts(callers: &str) -> Result<(), &'static str> {
+    let remedy = "every search result now has 'verdict' and 'reasons'; once these callers accept them, remove this option \
+                  and ALERTD_HTTP_OMIT_VERDICT";
+    if callers.is_empty() { Ok(()) } else { Err(remedy) }
 }
 
 impl StartOptions {

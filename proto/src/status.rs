@@ -13,7 +13,8 @@ pub const DESCRIPTOR_SET: &[u8] = rpc::FILE_DESCRIPTOR_SET;
 const ERROR_DETAIL: &str = "type.googleapis.com/alertstore.v1.ErrorDetail";
 const RETRY_INFO: &str = "type.googleapis.com/google.rpc.RetryInfo";
 
-/// The [`ErrorDetail`] of a status. A node of release 0.5.0 sends it bare, without the `google.rpc.Status`.
+/// The [`ErrorDetail`] of a status. It comes without the `google.rpc.Status` on the multiplexed stream, and from a
+/// node of release 0.5.0.
 pub fn error_detail(status: &Status) -> Option<ErrorDetail> {
     // Field 1 is a text in one format and a number in the other, so at most one of them decodes.
     let detail = ErrorDetail::decode(status.details()).ok().or_else(|| {

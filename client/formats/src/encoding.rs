@@ -31,26 +31,21 @@ impl FromStr for Encoding {
 ///
 /// `named` is the user's choice. It overrides `declared`, the encoding that XML or EDIFACT states for itself.
 pub(crate) fn decoded(
-    mut source: Source,
+    source: Source,
     named: Option<Encoding>,
     declared: Option<&'static encoding_rs::Encoding>,
-) -> Result<Source, Error> {
-    let mut encoding = named.map(|it| it.0).or(declared).unwrap_or(UTF_8);
-    // Most legacy encodings accept any bytes, so they would garble the names of a UTF-8 file without an error.
-    if encoding != UTF_8 && is_unmarked_utf8(source.head(HEAD_BYTES)?) {
-        if named.is_some() {
-            return Err(Error::Invalid(format!("the file is UTF-8, not {}: leave out --encoding", encoding.name())));
-        }
-        encoding = UTF_8;
-    }
-    Ok(Source::new(Text {
+) -> Source {
+    let encoding = named.map(|it| it.0).or(declared).unwrap_or(UTF_8);
+    Source::new(Text {
         bytes: BufReader::new(source.into_stream()),
         decoder: encoding.new_decoder(),
+        is_named: named.is_some(),
+        may_be_utf8: encoding != UTF_8,
         ready: Cursor::default(),
         line_feeds: 0,
         returns: 0,
         state: State::Reading,
-    }))
+    })
 }
 
 /// True for valid UTF-8 that is not all ASCII, and has no byte order mark. `head` may end within a character.
@@ -66,6 +61,10 @@ fn is_unmarked_utf8(head: &[u8]) -> bool {
 struct Text {
     bytes: BufReader<Stream>,
     decoder: Decoder,
+    /// The user chose the encoding.
+    is_named: bool,
+    /// The encoding is another one, and only ASCII has been read.
+    may_be_utf8: bool,
     /// Decoded, and not yet read.
     ready: Cursor<Vec<u8>>,
     /// A line ends with either or both, so the larger count is the number of complete lines.
@@ -82,8 +81,31 @@ enum State {
 }
 
 impl Text {
+    /// Most legacy encodings accept any bytes, so they would garble the names of a UTF-8 file without an error. This
+    /// looks ahead from the first byte that is not ASCII.
+    fn rule_out_utf8(&mut self) -> io::Result<()> {
+        let mut ahead = Vec::new();
+        self.bytes.by_ref().take(HEAD_BYTES as u64).read_to_end(&mut ahead)?;
+        if is_unmarked_utf8(&ahead) {
+            if self.is_named {
+                let name = self.decoder.encoding().name();
+                self.state = State::Failed(format!("the file is UTF-8, not {name}: leave out --encoding"));
+            }
+            self.decoder = UTF_8.new_decoder();
+        }
+        let rest = std::mem::replace(&mut self.bytes, BufReader::new(Box::new(io::empty())));
+        self.bytes = BufReader::new(Box::new(Cursor::new(ahead).chain(rest)));
+        self.may_be_utf8 = false;
+        Ok(())
+    }
+
     fn decode_block(&mut self) -> io::Result<()> {
-        let bytes = self.bytes.fill_buf()?;
+        let mut bytes = self.bytes.fill_buf()?;
+        match self.may_be_utf8.then(|| bytes.iter().position(|byte| !byte.is_ascii())).flatten() {
+            Some(0) => return self.rule_out_utf8(),
+            Some(ascii) => bytes = &bytes[..ascii],
+            None => {}
+        }
         let is_last = bytes.is_empty();
         let room = self.decoder.max_utf8_buffer_length_without_replacement(bytes.len());
         let mut text = vec![0; room.expect("a block is too small to overflow")];
@@ -123,5 +145,22 @@ impl Read for Text {
             }
         }
         self.ready.read(buffer)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_legacy_encoding_is_refused_for_utf8_however_late_the_first_accent() {
+        let read = |ascii: usize, name: &[u8]| {
+            let source = Source::new(Cursor::new([&b"a".repeat(ascii), name].concat()));
+            io::read_to_string(decoded(source, "windows-1250".parse().ok(), None).into_stream())
+        };
+        for ascii in [0, 8191, HEAD_BYTES - 1, 3 * HEAD_BYTES] {
+            assert!(read(ascii, "ří".as_bytes()).unwrap_err().to_string().contains("the file is UTF-8"), "{ascii}");
+            assert_eq!(&read(ascii, b"\xf8\xed").unwrap()[ascii..], "ří");
+        }
     }
 }

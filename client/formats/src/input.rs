@@ -31,7 +31,7 @@ impl Input {
     pub fn open(reader: impl Read + Send + 'static, encoding: Option<Encoding>) -> Result<Self, Error> {
         match content(reader)? {
             Content::Zip(source) => Table::workbook(source.into_stream()).map(Self::Table),
-            Content::Text(source) => Self::from_text(decoded(source, encoding, None)?),
+            Content::Text(source) => Self::from_text(decoded(source, encoding, None)),
         }
     }
 
@@ -84,7 +84,7 @@ pub fn read_text(
         return Err(signature::unsupported("an Excel workbook or another zip archive", EXPECTED_TEXT));
     };
     let mut bytes = Vec::new();
-    decoded(source, encoding, None)?.into_stream().take(bytes_max as u64 + 1).read_to_end(&mut bytes)?;
+    decoded(source, encoding, None).into_stream().take(bytes_max as u64 + 1).read_to_end(&mut bytes)?;
     if bytes.len() > bytes_max {
         return Err(Error::TooLarge(format!("the file is larger than the limit of {} MiB", bytes_max >> 20)));
     }

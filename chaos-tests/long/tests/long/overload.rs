@@ -13,7 +13,6 @@ use alert_harness::process::{LocalCluster, NodeProcess, wait_until};
 use alert_proto::v1::{self as pb, search_service_client::SearchServiceClient};
 use alert_synth::known;
 use hyper_util::rt::TokioIo;
-use prost::Message;
 use tokio::task::JoinSet;
 use tonic::{
     Code, Status,
@@ -96,7 +95,7 @@ async fn offer(channels: &[Channel], callers: u64, numbers: &Arc<AtomicU64>) -> 
                         answered.fetch_add(1, Ordering::Relaxed);
                     }
                     Err(status) => {
-                        let detail = pb::ErrorDetail::decode(status.details()).unwrap();
+                        let detail = alert_proto::status::error_detail(&status).unwrap();
                         assert_eq!((status.code(), detail.code.as_str()), (Code::ResourceExhausted, "OVERLOADED"));
                         let wait = Duration::try_from(detail.retry_after.expect("when to come back")).unwrap();
                         assert!(wait > Duration::ZERO && detail.retryable && !detail.maybe_applied);

@@ -143,7 +143,7 @@ impl Reader {
             Content::Zip(source) => self.read_table(Table::workbook(source.into_stream())?, &mut visit),
             Content::Text(mut source) => {
                 let declared = xml::declared_encoding(source.head(HEAD_BYTES)?);
-                self.read_text(decoded(source, self.encoding, declared)?, &mut visit)
+                self.read_text(decoded(source, self.encoding, declared), &mut visit)
             }
         }
     }

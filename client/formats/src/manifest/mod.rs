@@ -130,7 +130,7 @@ impl Reader {
         };
         let declared = edifact::character_set(source.head(MANIFEST_BYTES_MAX)?);
         let mut bytes = Vec::new();
-        decoded(source, self.encoding, declared)?
+        decoded(source, self.encoding, declared)
             .into_stream()
             .take(MANIFEST_BYTES_MAX as u64 + 1)
             .read_to_end(&mut bytes)?;

@@ -17,12 +17,15 @@ use alert_runtime::{
 };
 use tokio_util::sync::CancellationToken;
 
-use super::{caches::Caches, cluster_quota::Reservations, officer_names::OfficerNames, refusals::Refusals};
+use super::{
+    caches::Caches, cluster_quota::Reservations, officer_names::OfficerNames, outcome::SearchOutcomes,
+    refusals::Refusals,
+};
 use crate::{
     admission::{Admission, AdmissionLimits, Now, connections::Places},
     outbound::link::Links,
     pipeline::{access::AccessBackend, call::Call, gathering::Gathering, officer::OfficerPolicy},
-    request::{outcome::SearchOutcomes, tokens::TokenSealer},
+    request::tokens::TokenSealer,
 };
 
 /// Choices of the node's configuration that the services follow.

@@ -17,6 +17,7 @@ pub(super) mod group;
 pub(super) mod officer;
 pub(super) mod officer_names;
 mod older;
+mod outcome;
 pub(super) mod read;
 pub(super) mod receipts;
 pub(super) mod redact;

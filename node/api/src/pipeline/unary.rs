@@ -8,7 +8,7 @@ use alert_core::{
 };
 use alert_proto::{Gap, TraceContext};
 use alert_runtime::{
-    backend::{AuditSink, Deadline, ForwardedCaller},
+    backend::{Deadline, ForwardedCaller},
     limits::ANSWER_MARGIN,
 };
 use tonic::{Request, Response, Status};

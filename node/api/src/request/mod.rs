@@ -4,7 +4,6 @@ pub(super) mod audited;
 pub(super) mod context;
 pub(super) mod deadline;
 pub(super) mod observe;
-pub(super) mod outcome;
 pub(super) mod peer;
 pub(super) mod public;
 pub(super) mod tokens;

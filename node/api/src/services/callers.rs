@@ -6,7 +6,6 @@ use alert_core::{
     alert::Caller,
     pb,
     state::{
-        View,
         callers::{read_callers, read_officer_policy, read_removed_callers, read_version},
         command::{Command, Rejection},
     },

@@ -2,7 +2,7 @@
 
 use alert_core::{alert::Role, pb};
 use alert_runtime::{
-    backend::{AdminBackend, AdminError, Deadline, Level},
+    backend::{AdminError, Deadline, Level},
     health::Effect,
 };
 use tonic::{Request, Response};

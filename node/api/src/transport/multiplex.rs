@@ -34,7 +34,7 @@ use tonic::{Request, Response, Status, Streaming};
 use super::methods::MULTIPLEXED;
 use crate::{
     admission::{Now, StreamSlot},
-    errors::{ApiError, ApiResult, ErrorCode},
+    errors::{ApiError, ApiResult, ErrorCode, detail_of},
     pipeline::{
         api::Api,
         call::peer_of,
@@ -302,6 +302,6 @@ fn failure(id: u64, status: &Status) -> Expiring<pb::FramedResult> {
         code: status.code() as i32,
         response: Bytes::new(),
         error: status.message().into(),
-        error_details: Bytes::copy_from_slice(status.details()),
+        error_details: detail_of(status).map(|detail| detail.encode_to_vec().into()).unwrap_or_default(),
     })
 }

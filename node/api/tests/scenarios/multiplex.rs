@@ -151,7 +151,8 @@ async fn each_call_of_a_frame_has_its_own_context_result_and_audit_record() {
 
     let unary = world.search(nca()).await.search(search(None)).await.unwrap_err();
     let framed = status(&results[&4]);
-    assert_eq!((framed.code(), framed.message(), framed.details()), (unary.code(), unary.message(), unary.details()));
+    assert_eq!((framed.code(), framed.message()), (unary.code(), unary.message()));
+    assert_eq!(pb::ErrorDetail::decode(framed.details()).unwrap(), detail_of(&unary).unwrap());
 }
 
 #[tokio::test(start_paused = true)]

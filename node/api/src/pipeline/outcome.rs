@@ -12,10 +12,8 @@ use alert_runtime::ops::metric::{SEARCH_DURATION, SEARCHES};
 use metrics::{Counter, Histogram, counter, histogram};
 use tonic::Code;
 
-use crate::{
-    errors::{ApiError, ErrorCode},
-    pipeline::call::Call,
-};
+use super::call::Call;
+use crate::errors::{ApiError, ErrorCode};
 
 /// A healthy store may miss a shorter deadline, so that is the caller's doing.
 const DEADLINE_FAIR_MIN: Duration = Duration::from_millis(50);
