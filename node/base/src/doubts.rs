@@ -160,6 +160,13 @@ fn is_document_number(number: &str, kind: Option<&str>) -> bool {
     // Words beside a count or a year: "see page 2".
     let digits = number.matches(char::is_numeric).count();
     let is_word = |word: &str| word.len() >= 3 + usize::from(digits > 2) && word.chars().all(char::is_alphabetic);
+    // German numbers have no vowels, and older ones may have no digit.
+    let is_german = number.len() == 9
+        && !number.starts_with('0')
+        && number.bytes().all(|it| b"0CFGHJKLMNPRTVWXYZ".contains(&it.to_ascii_uppercase()));
+    if is_german {
+        return true;
+    }
     number.contains(|next: char| next.is_numeric() && next != '0')
         && (digits > 4 || !number.split_whitespace().any(is_word))
         && !number.split(|next: char| !next.is_alphanumeric()).any(is_joined)
@@ -193,7 +200,9 @@ mod tests {
         for name in names.split('|') {
             assert!(of(Name, name).is_none() && identifies(name), "{name}");
         }
-        for number in ["533190426", "QK 7730415", "ORLEN753116PM9IJ", "CHXK7TWPM", "75 № 9104826", "#7730415"] {
+        for number in
+            ["533190426", "QK 7730415", "ORLEN753116PM9IJ", "CHXK7TWPM", "CHXKZTWPM", "75 № 9104826", "#7730415"]
+        {
             assert_eq!(of(Document(None), number), None, "{number}");
         }
         for (field, text) in [(Registered, "京A·12345"), (Registered, "*WF0XXXXGCDA123456*"), (Mark, "G-ABCD")] {
