@@ -66,7 +66,7 @@ help:
 	@echo "make package-test  unpack the package elsewhere, form a cluster, search and run a drill"
 	@echo "make kubernetes-test  install the Helm chart on a local control plane, and drill its pods as containers"
 	@echo "make rules-test    make each Prometheus alert rule fire"
-	@echo "make bench         searches and writes beside etcd and PostgreSQL, and on 3 and 5 nodes (about 20 minutes)"
+	@echo "make bench         searches and writes beside etcd and PostgreSQL, and on 3 and 5 nodes (about 30 minutes)"
 	@echo "make national      load a national store, and drill it under load (ONE_NODE=, THREE_NODES=, NATIONAL_DATA=)"
 	@echo "make sim           simulate $(SEEDS) clusters from seed $(FIRST) on (SEEDS=, FIRST=)"
 	@echo "make mutants       inject each mutant, and count the seeds until the simulator detects it"
@@ -109,11 +109,12 @@ upgrade-test: build
 	.ci/upgrade-test $(RELEASE) $(if $(FIXTURE),--fixture "$(FIXTURE)")
 
 # For root, this installs etcd and PostgreSQL. A peer that is missing is skipped, with a note.
+# It runs the first etcd on the PATH, and says so unless that is 3.5. Debian 13 has 3.5, and Debian 12 has 3.4.
 bench:
 	@.ci/deps bench
 	$(CARGO) build --release --workspace --locked --bin alertd --bin alert-bench
-	"$(CARGO_TARGET_DIR)/release/alert-bench" compare --against reads,writes,persons,border,replicas --readers 256 \
-		--clients 1,256 --rounds 5 --seconds 3
+	"$(CARGO_TARGET_DIR)/release/alert-bench" compare --against reads,sustained,writes,persons,border,replicas \
+		--readers 256,1024 --clients 1,256 --rounds 5 --seconds 3
 
 # Hours, and about 100 GB. A second run continues the first. Delete NATIONAL_DATA afterwards.
 NATIONAL_DATA ?= $(CARGO_TARGET_DIR)/national

@@ -6,6 +6,7 @@
 use std::{
     fs,
     path::{Path, PathBuf},
+    time::{Duration, Instant},
 };
 
 /// Weight of each side; the default is 1024. Above it, so that what else runs on the machine disturbs less.
@@ -14,10 +15,26 @@ const SHARES: u64 = 8192;
 const QUOTA_PERIOD_US: u64 = 20_000;
 /// Clock ticks of /proc are hundredths of a second on Linux, whatever the kernel's own.
 const TICK_US: u64 = 10_000;
+/// Servers are idle once they use at most a fifth of a core for this long.
+const IDLE_WINDOW: Duration = Duration::from_millis(250);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// Processor time of processes since they began, in microseconds. A process that has ended counts nothing.
 pub fn used_us(pids: &[u32]) -> u64 {
     pids.iter().filter_map(|pid| process_us(*pid)).sum()
+}
+
+/// [`used_us`] after deferred work, such as sealing and compaction, which would otherwise slow the next measurement.
+pub(crate) async fn used_us_when_idle(pids: &[u32]) -> anyhow::Result<u64> {
+    let began = Instant::now();
+    while began.elapsed() < IDLE_TIMEOUT {
+        let before_us = used_us(pids);
+        tokio::time::sleep(IDLE_WINDOW).await;
+        if Duration::from_micros(used_us(pids).saturating_sub(before_us)) <= IDLE_WINDOW / 5 {
+            return Ok(before_us);
+        }
+    }
+    anyhow::bail!("the servers are still busy {IDLE_TIMEOUT:?} after a round")
 }
 
 fn process_us(pid: u32) -> Option<u64> {
@@ -116,7 +133,7 @@ impl Drop for Groups {
                 if removed.is_ok() {
                     break;
                 }
-                std::thread::sleep(std::time::Duration::from_millis(50));
+                std::thread::sleep(Duration::from_millis(50));
                 removed = remove();
             }
             if let Err(error) = removed {

@@ -8,11 +8,12 @@ use alert_bench::{
         load::{self, Level, LoadOptions, Mix},
         national, reconcile, routing, slow, undo,
     },
-    compare::{self, Against, CompareOptions, builds},
+    compare::{self, Against, CompareOptions, Row, builds},
     floor,
     target::Target,
 };
 use clap::{Args, Parser, Subcommand};
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 /// The load generator shares the cores with the nodes. The C allocator would take a tenth of them in an import.
 #[cfg(not(debug_assertions))]
@@ -81,14 +82,20 @@ enum Command {
     Routing(routing::Options),
     /// Runs the same workloads on the store, etcd, PostgreSQL and plain RocksDB.
     Compare {
-        #[arg(long, value_enum, value_delimiter = ',', default_value = "writes,reads,persons,import")]
+        #[arg(long, value_enum, value_delimiter = ',', default_value = "reads,writes,persons,import")]
         against: Vec<Against>,
-        /// Client counts for the durable write comparison.
+        /// Client counts for the durable write comparison. Sustained writes use the highest.
         #[arg(long, value_delimiter = ',', default_value = "1,64,256")]
         clients: Vec<usize>,
-        /// Clients for the read comparison.
-        #[arg(long, default_value_t = 64)]
-        readers: usize,
+        /// Client counts for the read comparison. Sustained searches use the highest.
+        #[arg(long, value_delimiter = ',', default_value = "64")]
+        readers: Vec<usize>,
+        /// The rows of the read comparison, each measured beside its peers. Default: all.
+        #[arg(long, value_enum, value_delimiter = ',')]
+        rows: Vec<Row>,
+        /// Duration of each sustained round, in seconds. Searches must fill and seal an audit file of 64 MiB in it.
+        #[arg(long, default_value_t = 60)]
+        sustained_seconds: u64,
         #[arg(long, default_value_t = 8)]
         connections: usize,
         #[arg(long, default_value_t = 5)]
@@ -144,6 +151,9 @@ async fn main() -> anyhow::Result<()> {
     if !matches!(command, Command::Instructions) && rustix::fs::statfs(&data)?.f_type == 0x0102_1994 {
         anyhow::bail!("{} is on tmpfs: pass a directory on a disk to --data", data.display());
     }
+    // Each HTTP/1.1 caller has a connection, and the usual soft limit is 1,024 open files.
+    let files = getrlimit(Resource::Nofile);
+    setrlimit(Resource::Nofile, Rlimit { current: files.maximum, ..files })?;
     let report = match command {
         Command::Floor => floor::report(&data, time).await?,
         Command::Load { mix, levels, persons, objects, clients, rates, connections, importing, nodes, cluster } => {
@@ -155,8 +165,30 @@ async fn main() -> anyhow::Result<()> {
             load::run(&target, &data, &options).await?
         }
         Command::Routing(options) => routing::run(&data, &options, time).await?,
-        Command::Compare { against, clients, readers, connections, rounds, persons, objects } => {
-            let options = CompareOptions { against, clients, readers, connections, rounds, time, persons, objects };
+        Command::Compare {
+            against,
+            clients,
+            readers,
+            rows,
+            sustained_seconds,
+            connections,
+            rounds,
+            persons,
+            objects,
+        } => {
+            let sustained_time = Duration::from_secs(sustained_seconds);
+            let options = CompareOptions {
+                against,
+                clients,
+                readers,
+                rows,
+                connections,
+                rounds,
+                time,
+                sustained_time,
+                persons,
+                objects,
+            };
             compare::run(&data, &options).await?
         }
         Command::Audit { millions } => audit::run(millions * 1_000_000).await?,

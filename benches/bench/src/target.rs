@@ -114,6 +114,15 @@ impl Target {
         Ok([sum(&log), sum(&state), sum(&audit)])
     }
 
+    /// The number of sealed audit files on all nodes that were started here.
+    pub(crate) fn sealed_audit_files(&self) -> anyhow::Result<usize> {
+        let mut count = 0;
+        for node in self.cluster.iter().flat_map(LocalCluster::nodes) {
+            count += node.files()?.iter().filter(|file| file.path.extension().is_some_and(|it| it == "sealed")).count();
+        }
+        Ok(count)
+    }
+
     /// A client with the certificate of `name` and connections of its own.
     ///
     /// # Errors
@@ -231,11 +240,16 @@ impl Target {
     pub(crate) async fn agree_with_quotas(&self) -> anyhow::Result<String> {
         let policy = self.client(roles::POLICY, 1)?.with_defaults(|it| it.purpose = "alert-management".into());
         let id = format!("metered-{}", jiff::Timestamp::now().as_millisecond());
-        let quota = Some(pb::Quota { per_second: 100_000, ..Default::default() });
+        // A node can exceed the highest rate that an agreement may have. The burst covers the excess of any run.
+        let quota = Some(pb::Quota { per_second: 100_000, burst: u32::MAX, ..Default::default() });
         let agreement = Some(pb::Agreement { quota, ..agreement(id.clone()) });
         policy.put_agreement(pb::PutAgreementRequest { agreement, ..Default::default() }).await?;
         policy
-            .put_cluster_quota(pb::PutClusterQuotaRequest { context: None, agreement_id: id.clone(), per_day: 1 << 30 })
+            .put_cluster_quota(pb::PutClusterQuotaRequest {
+                context: None,
+                agreement_id: id.clone(),
+                per_day: u32::MAX.into(),
+            })
             .await?;
         Ok(id)
     }

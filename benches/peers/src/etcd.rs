@@ -21,7 +21,10 @@ use tonic_prost::ProstCodec;
 
 use crate::{
     PeerError,
-    etcd_messages::{PutRequest, PutResponse, RangeRequest, RangeResponse, StatusRequest, StatusResponse},
+    etcd_messages::{
+        PutRequest, PutResponse, RangeRequest, RangeResponse, RequestOp, ResponseOp, StatusRequest, StatusResponse,
+        TxnRequest, TxnResponse,
+    },
     programs,
 };
 
@@ -248,6 +251,9 @@ pub struct EtcdClient {
 }
 
 impl EtcdClient {
+    /// The most operations in one transaction: the default of etcd's `--max-txn-ops`.
+    pub const TRANSACTION_OPERATIONS_MAX: usize = 128;
+
     /// Writes a key.
     ///
     /// # Errors
@@ -264,6 +270,30 @@ impl EtcdClient {
     pub async fn get(&self, key: Vec<u8>, serializable: bool) -> Result<bool, Status> {
         let answer: RangeResponse = self.unary("/etcdserverpb.KV/Range", RangeRequest { key, serializable }).await?;
         Ok(!answer.kvs.is_empty())
+    }
+
+    /// Writes keys with their values in one transaction.
+    ///
+    /// # Errors
+    /// etcd's status.
+    pub async fn put_all(&self, entries: impl IntoIterator<Item = (Vec<u8>, Vec<u8>)>) -> Result<(), Status> {
+        let put = |(key, value)| RequestOp { range: None, put: Some(PutRequest { key, value }) };
+        self.transaction(entries.into_iter().map(put).collect()).await.map(drop)
+    }
+
+    /// Reads keys in one transaction, from this member alone. Returns how many of them exist.
+    ///
+    /// # Errors
+    /// etcd's status.
+    pub async fn get_all(&self, keys: impl IntoIterator<Item = Vec<u8>>) -> Result<usize, Status> {
+        let get = |key| RequestOp { range: Some(RangeRequest { key, serializable: true }), put: None };
+        let responses = self.transaction(keys.into_iter().map(get).collect()).await?;
+        Ok(responses.into_iter().filter_map(|response| response.range).map(|range| range.kvs.len()).sum())
+    }
+
+    async fn transaction(&self, success: Vec<RequestOp>) -> Result<Vec<ResponseOp>, Status> {
+        let answer: TxnResponse = self.unary("/etcdserverpb.KV/Txn", TxnRequest { success }).await?;
+        answer.succeeded.then_some(answer.responses).ok_or_else(|| Status::internal("the transaction did not succeed"))
     }
 
     async fn status(&self) -> Result<StatusResponse, Status> {

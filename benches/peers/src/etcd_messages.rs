@@ -59,6 +59,36 @@ pub(crate) struct RangeResponse {
     pub count: i64,
 }
 
+/// One operation of a transaction. The fields belong to a `oneof`, so exactly one is set.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub(crate) struct RequestOp {
+    #[prost(message, optional, tag = "1")]
+    pub range: Option<RangeRequest>,
+    #[prost(message, optional, tag = "2")]
+    pub put: Option<PutRequest>,
+}
+
+#[derive(Clone, PartialEq, Eq, Message)]
+pub(crate) struct ResponseOp {
+    #[prost(message, optional, tag = "1")]
+    pub range: Option<RangeResponse>,
+}
+
+/// A transaction without comparisons, which always runs `success`.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub(crate) struct TxnRequest {
+    #[prost(message, repeated, tag = "2")]
+    pub success: Vec<RequestOp>,
+}
+
+#[derive(Clone, PartialEq, Eq, Message)]
+pub(crate) struct TxnResponse {
+    #[prost(bool, tag = "2")]
+    pub succeeded: bool,
+    #[prost(message, repeated, tag = "3")]
+    pub responses: Vec<ResponseOp>,
+}
+
 #[derive(Clone, PartialEq, Eq, Message)]
 pub(crate) struct StatusRequest {}
 
@@ -82,5 +112,7 @@ mod tests {
         assert_eq!(put.encode_to_vec(), [0x0a, 1, b'a', 0x12, 1, b'b']);
         let range = RangeRequest { key: b"a".to_vec(), serializable: true };
         assert_eq!(range.encode_to_vec(), [0x0a, 1, b'a', 0x38, 1]);
+        let transaction = TxnRequest { success: vec![RequestOp { range: None, put: Some(put) }] };
+        assert_eq!(transaction.encode_to_vec(), [0x12, 8, 0x12, 6, 0x0a, 1, b'a', 0x12, 1, b'b']);
     }
 }

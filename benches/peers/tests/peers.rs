@@ -20,11 +20,14 @@ async fn what_one_member_of_etcd_took_every_member_gives() {
     let directory = tempfile::tempdir().unwrap();
     let Some(etcd) = here(Etcd::start(directory.path()).await) else { return };
     let pids = etcd.pids();
-    etcd.client(etcd.leader().await.unwrap()).await.unwrap().put(b"key".to_vec(), vec![7; 512]).await.unwrap();
+    let leader = etcd.client(etcd.leader().await.unwrap()).await.unwrap();
+    leader.put_all([(b"first".to_vec(), vec![1]), (b"second".to_vec(), vec![2])]).await.unwrap();
+    leader.put(b"key".to_vec(), vec![7; 512]).await.unwrap();
     for member in 0..etcd.members() {
         let client = etcd.client(member).await.unwrap();
         assert!(client.get(b"key".to_vec(), false).await.unwrap());
         assert!(!client.get(b"another".to_vec(), true).await.unwrap());
+        assert_eq!(client.get_all(["first", "another", "second"].map(Vec::from)).await.unwrap(), 2);
     }
     drop(etcd);
     assert!(pids.iter().all(|pid| !std::path::Path::new(&format!("/proc/{pid}")).exists()));

@@ -9,7 +9,7 @@ use crate::{
     cpu,
     floor::{self, Floor},
     load::{Outcome, Work, closed, in_ms, open},
-    mix::{Border, Import, Passengers, Subjects, Write},
+    mix::{Batches, Border, Import, Subjects, Write},
     report::{Cell, Plot, Report, Series, Table},
     row,
     target::{Records, Target},
@@ -133,7 +133,7 @@ pub async fn run(target: &Target, directory: &Path, options: &LoadOptions) -> an
             Mix::Write => Write::new(target, &records, Subjects::Objects, connections)?.work(),
             Mix::WritePersons => Write::new(target, &records, Subjects::Persons, connections)?.work(),
             Mix::Import => Import::new(target, &records, connections)?.work(),
-            Mix::PassengerLists => Passengers::new(target, &records, connections)?.work(),
+            Mix::PassengerLists => Batches::of_passengers(target, &records, connections)?.work(),
         };
         let mut best = 0.0;
         for &clients in &options.clients {

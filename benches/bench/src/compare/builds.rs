@@ -3,7 +3,7 @@
 use std::{
     path::{Path, PathBuf},
     sync::Arc,
-    time::{Duration, Instant},
+    time::Duration,
 };
 
 use alert_harness::process::Binaries;
@@ -23,9 +23,6 @@ use crate::{
 
 const CONNECTIONS: usize = 8;
 const STORED: Stored = Stored { persons: 100_000, objects: 10_000 };
-/// Nodes are idle once they use at most a fifth of a core for this long.
-const IDLE_WINDOW: Duration = Duration::from_millis(250);
-const IDLE_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// Arguments of `builds`.
 #[derive(Args)]
@@ -104,7 +101,7 @@ impl Side {
         if let Some(error) = &outcome.first_error {
             anyhow::bail!("{} requests failed; first error: {error}", outcome.failed);
         }
-        let after_us = cpu_us_when_idle(&self.target.pids()).await?;
+        let after_us = cpu::used_us_when_idle(&self.target.pids()).await?;
         if round > 0 {
             self.rates.push(outcome.rate());
             self.requests += outcome.units;
@@ -112,19 +109,6 @@ impl Side {
         }
         Ok(())
     }
-}
-
-/// Waits for deferred work, such as sealing and compaction, which would otherwise slow the other build's round.
-pub(super) async fn cpu_us_when_idle(pids: &[u32]) -> anyhow::Result<u64> {
-    let began = Instant::now();
-    while began.elapsed() < IDLE_TIMEOUT {
-        let before_us = cpu::used_us(pids);
-        tokio::time::sleep(IDLE_WINDOW).await;
-        if Duration::from_micros(cpu::used_us(pids).saturating_sub(before_us)) <= IDLE_WINDOW / 5 {
-            return Ok(before_us);
-        }
-    }
-    anyhow::bail!("the nodes are still busy {IDLE_TIMEOUT:?} after a round")
 }
 
 fn mean(values: &[f64]) -> f64 {

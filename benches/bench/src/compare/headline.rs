@@ -25,6 +25,15 @@ impl Default for Headline {
 }
 
 impl Headline {
+    /// Adds contender `ours` beside each of the named `peers`, or alone if none of them ran.
+    pub fn add_beside(&mut self, results: &Results, ours: usize, peers: &[&str]) {
+        let peers = Vec::from_iter(peers.iter().filter_map(|peer| results.position(peer)));
+        if peers.is_empty() {
+            self.add(results, ours, usize::MAX);
+        }
+        peers.into_iter().for_each(|peer| self.add(results, ours, peer));
+    }
+
     /// Adds contender `ours` beside contender `peer`, which is absent if that system is not installed.
     pub fn add(&mut self, results: &Results, ours: usize, peer: usize) {
         let peer = Some(peer).filter(|peer| *peer < results.rounds.len());

@@ -1,9 +1,10 @@
 //! `alert-bench compare`: runs the same workload on the store and on other systems, in alternating rounds.
 //!
 //! * [`rounds`]: alternates the systems and reports medians and ranges
-//! * `etcd`: etcd's workloads
+//! * `clusters`, `etcd`: the store beside etcd, and etcd's workloads
 //! * `reads`: exact searches compared with etcd's gets
-//! * `sustained`: one long round of searches and of writes, with the work that they defer
+//! * `writes`: durable writes compared with etcd's puts and transactions
+//! * `sustained`: one long round of searches or writes, with the work that they defer
 //! * `persons`, `recall`: person search compared with trigrams and double metaphone
 //! * `border`: the border mix
 //! * `replicas`: one client's searches on three and five nodes, in each set-up
@@ -16,6 +17,7 @@
 
 mod border;
 pub mod builds;
+mod clusters;
 mod copying;
 mod etcd;
 mod headline;
@@ -25,35 +27,32 @@ mod recall;
 mod replicas;
 mod rounds;
 mod sustained;
+mod writes;
 
 use std::{path::Path, time::Duration};
 
-use alert_peers::{Etcd, PeerError};
+use alert_peers::PeerError;
 use clap::ValueEnum;
 
-use crate::{
-    cpu,
-    floor::{self, Floor, Floors},
-    mix::{Subjects, Write},
-    report::Report,
-    target::{Records, Target},
-};
-use etcd::Puts;
+use crate::{cpu, floor, mix::Subjects, report::Report, target::Records};
+use clusters::Clusters;
 use headline::Headline;
+use reads::Reads;
 use rounds::{Contender, Rounds};
 
-/// Of each floor.
-const FLOOR_TIME: Duration = Duration::from_secs(1);
+pub use reads::Row;
 
 /// What is compared.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Against {
-    /// Durable writes against etcd's puts.
-    Writes,
     /// Exact searches against etcd's gets, empty calls and plain RocksDB.
     Reads,
-    /// Exact searches and then object writes, each for one round, until sealing and compaction have ended.
+    /// A partner's searches for one long round, during which audit files must be sealed.
     Sustained,
+    /// Durable writes against etcd's puts and transactions.
+    Writes,
+    /// Object writes for one long round, until compaction has ended.
+    SustainedWrites,
     /// Person search against PostgreSQL's trigrams and double metaphone, with recall.
     Persons,
     /// Import against PostgreSQL's COPY into the same indexes.
@@ -71,71 +70,109 @@ pub struct CompareOptions {
     /// Clients of the durable writes.
     pub clients: Vec<usize>,
     /// Clients of the exact searches.
-    pub readers: usize,
+    pub readers: Vec<usize>,
+    /// The read rows to measure. Empty means all.
+    pub rows: Vec<Row>,
     /// Connections, the same on both sides.
     pub connections: usize,
     pub rounds: usize,
     /// Of one round of one contender.
     pub time: Duration,
+    /// Of the sustained round of one contender.
+    pub sustained_time: Duration,
     /// Persons that are searched among.
     pub persons: u64,
     /// Objects stored before writes and reads, with a tenth as many persons.
     pub objects: u64,
 }
 
+impl CompareOptions {
+    fn has(&self, against: Against) -> bool {
+        self.against.contains(&against)
+    }
+}
+
 /// Compares and reports.
 ///
 /// # Errors
-/// Our own cluster fails; a peer that is not installed is skipped.
+/// Our own cluster fails, or seals no audit file under sustained searches. A peer that is not installed is skipped.
 pub async fn run(directory: &Path, options: &CompareOptions) -> anyhow::Result<Report> {
     let mut report = Report::begin("compare", "Comparison with other systems");
     let records = Records::new(1);
     let mut headline = Headline::default();
-    let floors = floor::measure(directory, FLOOR_TIME).await?;
-    report.table(floor::table(&floors));
-    if [Against::Writes, Against::Reads, Against::Sustained].iter().any(|it| options.against.contains(it)) {
-        let target = Target::start(3, Some(directory)).await?;
-        target.import(futures::stream::iter(records.mixed(0..options.objects / 10, 0..options.objects))).await?;
-        let etcd = match Etcd::start(directory).await {
-            Ok(etcd) => {
-                report.note(format!("etcd {} runs without TLS or an audit log.", etcd.version().await?));
-                Some(etcd)
-            }
-            Err(error) => {
-                skip(&mut report, error)?;
-                None
-            }
-        };
-        let mut servers = target.pids();
-        servers.extend(etcd.iter().flat_map(Etcd::pids));
-        let _sides = part("Writes and reads", &servers, &mut report);
-        // Reads first: after the writes, both systems would still be compacting.
-        if options.against.contains(&Against::Reads) {
-            reads::compare(directory, &target, etcd.as_ref(), &records, options, &mut report, &mut headline).await?;
-        }
-        if options.against.contains(&Against::Writes) {
-            writes(&target, etcd.as_ref(), &records, options, &floors, &mut report, &mut headline).await?;
-        }
-        if options.against.contains(&Against::Sustained) {
-            report.table(sustained::compare(&target, etcd.as_ref(), &records, options).await?);
-        }
+    let is_read = |against: &Against| matches!(against, Against::Reads | Against::Sustained);
+    if options.against.iter().any(is_read) {
+        compare_reads(directory, &records, options, &mut report, &mut headline).await?;
     }
-    if options.against.contains(&Against::Persons) {
-        persons::compare(directory, &records, options, &floors, &mut report, &mut headline).await?;
-    }
-    if options.against.contains(&Against::Border) {
-        border::measure(directory, &records, options, &floors, &mut report, &mut headline).await?;
-    }
-    if options.against.contains(&Against::Import) {
-        copying::compare(directory, &records, options, &floors, &mut report).await?;
-    }
-    if options.against.contains(&Against::Replicas) {
-        replicas::compare(directory, &records, options, &mut report).await?;
+    if !options.against.iter().all(is_read) {
+        compare_others(directory, &records, options, &mut report, &mut headline).await?;
     }
     if !headline.0.rows.is_empty() {
         report.table(headline.0);
     }
     Ok(report)
+}
+
+/// The exact searches, which have their own baselines.
+async fn compare_reads(
+    directory: &Path,
+    records: &Records,
+    options: &CompareOptions,
+    report: &mut Report,
+    headline: &mut Headline,
+) -> anyhow::Result<()> {
+    let clusters = Clusters::start("Reads", directory, records, options, report, headline).await?;
+    let reads = Reads::prepare(&clusters, records, options).await?;
+    if options.has(Against::Reads) {
+        reads.compare(directory, report, headline).await?;
+    }
+    if options.has(Against::Sustained) {
+        let (readers, time) = (highest(&options.readers), options.sustained_time);
+        let contenders = reads.contenders(&[Row::Partner], readers).await?;
+        let sealed = sustained::compare(&clusters.target, contenders, readers, time, report).await?;
+        anyhow::ensure!(sealed > 0, "no audit file was sealed during {time:?} of searches: raise --sustained-seconds");
+    }
+    Ok(())
+}
+
+/// The comparisons whose rates are shown beside the hardware baselines.
+async fn compare_others(
+    directory: &Path,
+    records: &Records,
+    options: &CompareOptions,
+    report: &mut Report,
+    headline: &mut Headline,
+) -> anyhow::Result<()> {
+    let floors = floor::below(directory, report).await?;
+    if options.has(Against::Writes) || options.has(Against::SustainedWrites) {
+        let clusters = Clusters::start("Writes", directory, records, options, report, headline).await?;
+        if options.has(Against::Writes) {
+            writes::compare(&clusters, records, options, &floors, report, headline).await?;
+        }
+        if options.has(Against::SustainedWrites) {
+            let (contenders, _) =
+                writes::contenders(&clusters, records, Subjects::Objects, options.connections).await?;
+            sustained::compare(&clusters.target, contenders, highest(&options.clients), options.sustained_time, report)
+                .await?;
+        }
+    }
+    if options.has(Against::Persons) {
+        persons::compare(directory, records, options, &floors, report, headline).await?;
+    }
+    if options.has(Against::Border) {
+        border::measure(directory, records, options, &floors, report, headline).await?;
+    }
+    if options.has(Against::Import) {
+        copying::compare(directory, records, options, &floors, report).await?;
+    }
+    if options.has(Against::Replicas) {
+        replicas::compare(directory, records, options, report).await?;
+    }
+    Ok(())
+}
+
+fn highest(clients: &[usize]) -> usize {
+    clients.iter().copied().max().unwrap_or(1)
 }
 
 /// Notes a peer that is not there; any other failure ends the comparison.
@@ -156,35 +193,4 @@ fn part(what: &str, servers: &[u32], report: &mut Report) -> Option<cpu::Groups>
     };
     report.note(format!("{what}: {how}."));
     sides
-}
-
-/// Objects and persons apart, each beside puts of as many bytes.
-async fn writes(
-    target: &Target,
-    etcd: Option<&Etcd>,
-    records: &Records,
-    options: &CompareOptions,
-    floors: &Floors,
-    report: &mut Report,
-    headline: &mut Headline,
-) -> anyhow::Result<()> {
-    for &clients in &options.clients {
-        let connections = options.connections.min(clients);
-        for (what, subjects) in [("object alerts", Subjects::Objects), ("person alerts", Subjects::Persons)] {
-            let alerts = Write::new(target, records, subjects, connections)?;
-            let bytes = alerts.mean_bytes();
-            let mut contenders = vec![Contender::new(what, alerts.work(), target.pids())];
-            if let Some(etcd) = etcd {
-                let puts = Puts::to_leader(etcd, connections, bytes).await?;
-                contenders.push(Contender::new("etcd puts", puts.work(), etcd.pids()));
-            }
-            let title =
-                format!("Durable writes of {bytes} B, 3 nodes, {clients} clients over {connections} connections");
-            let rounds = Rounds { clients, rounds: options.rounds, time: options.time };
-            let results = rounds.run(contenders).await?;
-            report.table(results.table(&title, etcd.map(|_| 1), Floor::of_writes(floors, clients)));
-            headline.add(&results, 0, 1);
-        }
-    }
-    Ok(())
 }

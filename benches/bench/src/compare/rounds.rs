@@ -14,15 +14,21 @@ const WARM_UP: Duration = Duration::from_millis(500);
 
 /// One side of a comparison.
 pub(super) struct Contender {
-    name: String,
-    work: Arc<dyn Work>,
-    pids: Vec<u32>,
+    pub name: String,
+    pub work: Arc<dyn Work>,
+    pub pids: Vec<u32>,
+    waits_until_idle: bool,
 }
 
 impl Contender {
     /// `pids`: its servers, whose processor time counts.
     pub fn new(name: impl Into<String>, work: Arc<dyn Work>, pids: Vec<u32>) -> Self {
-        Self { name: name.into(), work, pids }
+        Self { name: name.into(), work, pids, waits_until_idle: false }
+    }
+
+    /// Lets its servers finish their deferred work after each round, so that it does not slow the next contender.
+    pub fn waiting_until_idle(self) -> Self {
+        Self { waits_until_idle: true, ..self }
     }
 }
 
@@ -68,6 +74,9 @@ impl Rounds {
                     (measured, used * share / units)
                 };
                 first += 1 << 32;
+                if contender.waits_until_idle {
+                    crate::cpu::used_us_when_idle(&contender.pids).await?;
+                }
                 if let Some(error) = &outcome.first_error {
                     anyhow::ensure!(!outcome.latency.is_empty(), "{}: {error}", contender.name);
                     println!("{}: {} failed; first error: {error}", contender.name, outcome.failed);

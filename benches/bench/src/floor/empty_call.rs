@@ -4,6 +4,7 @@
 use std::{path::Path, sync::Arc, time::Duration};
 
 use alert_client::{Connector, TlsConnector};
+use alert_cluster_config::identity::roles;
 use futures::future::BoxFuture;
 use hyper_util::rt::TokioIo;
 use tonic::transport::{Channel, Endpoint, Uri};
@@ -70,16 +71,22 @@ impl Measured {
 /// # Errors
 /// A connection cannot be opened.
 pub async fn empty_calls(target: &Target, address: &str, connections: usize) -> anyhow::Result<Arc<dyn Work>> {
-    let mut clients = Vec::new();
-    for _ in 0..connections {
-        clients.push(HealthClient::new(channel(target, address).await?));
-    }
-    Ok(Arc::new(Empty(clients)))
+    let channels = channels(target, roles::SEARCH, address, connections).await?;
+    Ok(Arc::new(Empty(channels.into_iter().map(HealthClient::new).collect())))
 }
 
-/// A new connection of the `search` client.
-pub(crate) async fn channel(target: &Target, address: &str) -> anyhow::Result<Channel> {
-    let connector = TlsConnector::new(target.tls("search")?);
+/// Opens `count` connections to the node at `address`, with the certificate of the client named `caller`.
+pub(crate) async fn channels(
+    target: &Target,
+    caller: &str,
+    address: &str,
+    count: usize,
+) -> anyhow::Result<Vec<Channel>> {
+    futures::future::try_join_all((0..count).map(|_| channel(target, caller, address))).await
+}
+
+async fn channel(target: &Target, caller: &str, address: &str) -> anyhow::Result<Channel> {
+    let connector = TlsConnector::new(target.tls(caller)?);
     let to = address.to_owned();
     let connect = tower::service_fn(move |_: Uri| {
         let connection = connector.connect(&to);

@@ -19,7 +19,7 @@ use crate::{
 
 pub use copy::copying_bytes_per_second;
 pub use disk::{DiskFloor, disk};
-pub(crate) use empty_call::channel;
+pub(crate) use empty_call::channels;
 pub use empty_call::{EmptyServer, empty_calls};
 pub use rocks::{bare_gets_per_second, write_and_sync};
 pub use share::Floor;

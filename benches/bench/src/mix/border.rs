@@ -70,7 +70,7 @@ impl Work for Border {
                 pb::ReadLevel::Local if is_partner => pb::ReadLevel::Unspecified,
                 level => level,
             };
-            let node = ask(&callers[client % callers.len()], self.questions.at(number), level).await?;
+            let node = ask(&callers[client % callers.len()], self.questions.at(number), level, number).await?;
             Ok(Done { kind: if is_partner { "partner search" } else { "search" }, node, units: 1 })
         })
     }

@@ -8,6 +8,7 @@ use alert_proto::v1 as pb;
 use anyhow::Context;
 use futures::future::BoxFuture;
 
+use super::context::{new_search_id, officer};
 use crate::{
     load::{Done, Work},
     target::Target,
@@ -38,10 +39,10 @@ impl HttpSearches {
     }
 
     async fn search(&self, number: u64) -> anyhow::Result<()> {
-        const CALLER: &str = r#""officerRef":"bench","purpose":{"list":"purpose","value":"border-control"}"#;
+        const PURPOSE: &str = r#""purpose":{"list":"purpose","value":"border-control"}"#;
         let query = &self.queries[number as usize % self.queries.len()];
-        let id = format!("00000000-0000-4000-8000-{:012x}", number % (1 << 48));
-        let body = format!(r#"{{"context":{{"searchId":"{id}",{CALLER}}},"query":{query}}}"#);
+        let (id, officer) = (new_search_id(), officer(number));
+        let body = format!(r#"{{"context":{{"searchId":"{id}","officerRef":"{officer}",{PURPOSE}}},"query":{query}}}"#);
         let response = self.client.post(&self.url).header("content-type", "application/json").body(body).send().await?;
         let response: serde_json::Value = serde_json::from_slice(&response.bytes().await?)?;
         anyhow::ensure!(response["sources"][0]["status"] == "SOURCE_STATUS_COMPLETE", "not searched: {response}");

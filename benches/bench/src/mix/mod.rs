@@ -4,19 +4,20 @@
 //! * [`Searches`]: searches only, from one kind of caller
 //! * [`Write`]: creates one alert per call
 //! * [`Import`]: creates alerts through import streams
-//! * [`Passengers`]: one batch search per list of 300 passengers
+//! * [`Batches`]: one batch search per list, for example of 300 passengers
 
+mod batches;
 mod border;
+mod context;
 mod http;
 mod import;
-mod passengers;
 mod searches;
 mod stub;
 mod write;
 
+pub use batches::{Batches, PASSENGERS};
 pub use border::Border;
 pub(crate) use http::http_client;
 pub use import::Import;
-pub use passengers::{PASSENGERS, Passengers};
 pub use searches::Searches;
 pub use write::{Subjects, Write};

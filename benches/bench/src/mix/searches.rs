@@ -8,12 +8,14 @@ use alert_proto::v1 as pb;
 use alert_synth::Questions;
 use futures::future::BoxFuture;
 
+use super::{Batches, context::officer, stub::StubSearches};
 use crate::{
+    floor::channels,
     load::{Done, Work},
     target::{Records, Target},
 };
 
-/// The same queries again and again, in their order.
+/// Repeats its queries in order. Each call names another officer.
 pub struct Searches {
     clients: Vec<AlertClient>,
     queries: Vec<pb::Query>,
@@ -87,9 +89,16 @@ impl Searches {
         Ok(Arc::new(super::http::HttpSearches::new(target, at, &self.queries)?))
     }
 
-    /// The same searches at the node `at`, through a generated stub and at the default read level.
-    pub(crate) async fn through_stub(self, target: &Target, at: &str) -> anyhow::Result<Arc<dyn Work>> {
-        Ok(Arc::new(super::stub::StubSearches::new(target, at, self.clients.len(), self.queries).await?))
+    /// The same searches at the node `at`, through a generated stub and at the default read level. `caller` names the
+    /// certificate, which must be the partner's after [`Self::by_partner`].
+    pub(crate) async fn through_stub(self, target: &Target, caller: &str, at: &str) -> anyhow::Result<Arc<dyn Work>> {
+        let channels = channels(target, caller, at, self.clients.len()).await?;
+        Ok(Arc::new(StubSearches::new(channels, self.clients[0].defaults().agreement_id.clone(), self.queries)))
+    }
+
+    /// The same searches in batches of `length`, at the default read level.
+    pub(crate) fn in_batches(self, length: u64) -> Arc<dyn Work> {
+        Batches { clients: self.clients, queries: self.queries, length }.work()
     }
 
     /// Runs each query once, and keeps those with a candidate.
@@ -114,15 +123,21 @@ impl Work for Searches {
     fn once(&self, client: usize, number: u64) -> BoxFuture<'_, Result<Done, String>> {
         Box::pin(async move {
             let query = self.queries[number as usize % self.queries.len()].clone();
-            let node = ask(&self.clients[client % self.clients.len()], query, self.level).await?;
+            let node = ask(&self.clients[client % self.clients.len()], query, self.level, number).await?;
             Ok(Done { kind: "search", node, units: 1 })
         })
     }
 }
 
-/// Asks and gives back which node answered. An error when it did not search every source.
-pub(crate) async fn ask(client: &AlertClient, query: pb::Query, level: pb::ReadLevel) -> Result<String, String> {
+/// Searches as the officer of call `number`, and returns the node that answered. Fails if a source was not searched.
+pub(crate) async fn ask(
+    client: &AlertClient,
+    query: pb::Query,
+    level: pb::ReadLevel,
+    number: u64,
+) -> Result<String, String> {
     let request = pb::SearchRequest {
+        context: Some(pb::CallContext { officer_ref: officer(number), ..Default::default() }),
         query: Some(query),
         read: Some(pb::ReadOptions { level: level as i32, ..Default::default() }),
         ..Default::default()

@@ -5,27 +5,23 @@ use alert_proto::v1::{self as pb, search_service_client::SearchServiceClient};
 use futures::future::BoxFuture;
 use tonic::transport::Channel;
 
-use super::searches::answering_node;
-use crate::{
-    floor::channel,
-    load::{Done, Work},
-    target::Target,
+use super::{
+    context::{new_search_id, officer},
+    searches::answering_node,
 };
+use crate::load::{Done, Work};
 
 /// Repeats its queries in order.
 pub struct StubSearches {
     stubs: Vec<SearchServiceClient<Channel>>,
+    /// Empty for a national caller.
+    agreement_id: String,
     queries: Vec<pb::Query>,
 }
 
 impl StubSearches {
-    /// Opens `connections` connections to the node whose client address is `at`.
-    pub async fn new(target: &Target, at: &str, connections: usize, queries: Vec<pb::Query>) -> anyhow::Result<Self> {
-        let mut stubs = Vec::new();
-        for _ in 0..connections {
-            stubs.push(SearchServiceClient::new(channel(target, at).await?));
-        }
-        Ok(Self { stubs, queries })
+    pub fn new(channels: Vec<Channel>, agreement_id: String, queries: Vec<pb::Query>) -> Self {
+        Self { stubs: channels.into_iter().map(SearchServiceClient::new).collect(), agreement_id, queries }
     }
 }
 
@@ -33,8 +29,9 @@ impl Work for StubSearches {
     fn once(&self, client: usize, number: u64) -> BoxFuture<'_, Result<Done, String>> {
         Box::pin(async move {
             let context = Some(pb::CallContext {
-                search_id: format!("00000000-0000-4000-9000-{:012x}", number % (1 << 48)),
-                officer_ref: "bench".into(),
+                search_id: new_search_id(),
+                officer_ref: officer(number),
+                agreement_id: self.agreement_id.clone(),
                 purpose: Some(pb::Code::new("purpose", "border-control")),
                 ..Default::default()
             });

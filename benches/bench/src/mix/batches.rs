@@ -1,4 +1,4 @@
-//! The passenger list workload: one batch search for the passport MRZs of 300 passengers.
+//! The batch workload: each call searches for a whole list of queries.
 
 use std::sync::Arc;
 
@@ -8,6 +8,7 @@ use alert_proto::v1 as pb;
 use alert_synth::Questions;
 use futures::future::BoxFuture;
 
+use super::context::officer;
 use crate::{
     load::{Done, Work},
     target::{Records, Target},
@@ -16,22 +17,24 @@ use crate::{
 /// People of one flight.
 pub const PASSENGERS: u64 = 300;
 
-/// See the module.
-pub struct Passengers {
-    clients: Vec<AlertClient>,
-    queries: Vec<pb::Query>,
+/// Repeats its queries in order.
+pub struct Batches {
+    pub(super) clients: Vec<AlertClient>,
+    pub(super) queries: Vec<pb::Query>,
+    /// The queries in one list.
+    pub(super) length: u64,
 }
 
-impl Passengers {
-    /// Over `connections` clients.
+impl Batches {
+    /// Lists of the passport MRZs of one flight, over `connections` clients.
     ///
     /// # Errors
     /// A client's files are missing, or no query was generated.
-    pub fn new(target: &Target, records: &Records, connections: usize) -> anyhow::Result<Self> {
+    pub fn of_passengers(target: &Target, records: &Records, connections: usize) -> anyhow::Result<Self> {
         let questions = Questions::new(records.generator(), 0, 13).only(|query| !query.mrz.is_empty());
         let queries = questions.into_strangers();
         anyhow::ensure!(!queries.is_empty(), "no passenger queries were generated");
-        Ok(Self { clients: target.clients(roles::SEARCH, connections)?, queries })
+        Ok(Self { clients: target.clients(roles::SEARCH, connections)?, queries, length: PASSENGERS })
     }
 
     /// As something that can be run.
@@ -40,17 +43,19 @@ impl Passengers {
     }
 }
 
-impl Work for Passengers {
+impl Work for Batches {
     fn once(&self, client: usize, number: u64) -> BoxFuture<'_, Result<Done, String>> {
         Box::pin(async move {
-            let queries: Vec<pb::KeyedQuery> = (0..PASSENGERS)
-                .map(|seat| {
-                    let query = &self.queries[(number * PASSENGERS + seat) as usize % self.queries.len()];
-                    pb::KeyedQuery { key: seat.to_string(), query: Some(query.clone()) }
+            let queries: Vec<pb::KeyedQuery> = (0..self.length)
+                .map(|position| {
+                    let query = &self.queries[(number * self.length + position) as usize % self.queries.len()];
+                    pb::KeyedQuery { key: position.to_string(), query: Some(query.clone()) }
                 })
                 .collect();
             let client = &self.clients[client % self.clients.len()];
-            let mut answers = client.search_batch(BatchOptions::default(), futures::stream::iter(queries));
+            let context = Some(pb::CallContext { officer_ref: officer(number), ..Default::default() });
+            let options = BatchOptions { context, ..Default::default() };
+            let mut answers = client.search_batch(options, futures::stream::iter(queries));
             let mut units = 0;
             while let Some(answer) = answers.next().await {
                 let found = answer.map_err(|error| error.to_string())?;
@@ -59,7 +64,7 @@ impl Work for Passengers {
                 }
                 units += 1;
             }
-            Ok(Done { kind: "list of 300", node: String::new(), units })
+            Ok(Done { kind: "list", node: String::new(), units })
         })
     }
 }
