@@ -8,7 +8,10 @@ use alert_proto::v1 as pb;
 use anyhow::Context;
 use futures::future::BoxFuture;
 
-use super::context::{new_search_id, officer};
+use super::{
+    context::{new_search_id, officer},
+    searches::is_searched,
+};
 use crate::{
     load::{Done, Work},
     target::Target,
@@ -45,7 +48,8 @@ impl HttpSearches {
         let body = format!(r#"{{"context":{{"searchId":"{id}","officerRef":"{officer}",{PURPOSE}}},"query":{query}}}"#);
         let response = self.client.post(&self.url).header("content-type", "application/json").body(body).send().await?;
         let response: serde_json::Value = serde_json::from_slice(&response.bytes().await?)?;
-        anyhow::ensure!(response["sources"][0]["status"] == "SOURCE_STATUS_COMPLETE", "not searched: {response}");
+        let status = response["sources"][0]["status"].as_str().and_then(pb::SourceStatus::from_str_name);
+        anyhow::ensure!(status.is_some_and(is_searched), "not searched: {response}");
         Ok(())
     }
 }

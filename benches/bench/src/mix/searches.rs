@@ -147,10 +147,13 @@ pub(crate) async fn ask(
 
 /// An error unless the node searched every source.
 pub(super) fn answering_node(answer: pb::SearchResponse) -> Result<String, String> {
-    let is_searched =
-        |source: &pb::SourceAnswer| matches!(source.status(), pb::SourceStatus::Complete | pb::SourceStatus::Truncated);
-    if answer.sources.is_empty() || !answer.sources.iter().all(is_searched) {
+    if answer.sources.is_empty() || !answer.sources.iter().all(|source| is_searched(source.status())) {
         return Err("a source was not searched".into());
     }
     Ok(answer.answer.map(|context| context.node).unwrap_or_default())
+}
+
+/// True if the source ran the search. A few random numbers look like remarks, and their answers are truncated.
+pub(super) fn is_searched(status: pb::SourceStatus) -> bool {
+    matches!(status, pb::SourceStatus::Complete | pb::SourceStatus::Truncated)
 }
