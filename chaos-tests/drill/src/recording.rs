@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     plan::Member,
+    progress::seconds,
     rules::Metrics,
     scenario::{Fault, Scenario},
 };
@@ -92,6 +93,43 @@ pub struct Injection {
     pub affected_bytes: u64,
     /// True if injecting or healing it returned an error.
     pub failed: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub surge: Option<SurgeRecord>,
+}
+
+/// The searches of one surge.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct SurgeRecord {
+    /// The closed loop before the surge.
+    pub usual: Tally,
+    pub undated: Tally,
+    /// The latency of each dated search that had a complete answer.
+    pub dated_us: Vec<u64>,
+    /// The error of each other dated search.
+    pub dated_errors: Vec<String>,
+}
+
+/// Counts the searches of one period.
+#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
+pub struct Tally {
+    pub duration_us: u64,
+    pub sent: u64,
+    pub answered: u64,
+    pub failed: u64,
+    /// The failed searches whose last attempt admission control rejected.
+    pub refused: u64,
+    /// Includes retries and hedges.
+    pub attempts_of_failed: u64,
+}
+
+impl Tally {
+    pub fn per_s(&self, count: u64) -> f64 {
+        count as f64 / seconds(self.duration_us.max(1))
+    }
+
+    pub fn answers_per_s(&self) -> f64 {
+        self.per_s(self.answered)
+    }
 }
 
 /// The kinds of call that objectives apply to.

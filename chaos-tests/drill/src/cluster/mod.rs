@@ -34,6 +34,8 @@ pub struct Clients {
     pub sites: Vec<SiteClients>,
     /// Only for the faults `overload` and `flood`.
     pub partner: Option<AlertClient>,
+    /// Only for the fault `surge`: a national caller that prefers no site.
+    pub surge: Option<AlertClient>,
     /// The bureau's authority, which owns the drill alerts.
     pub authority: String,
     /// True if the drill owns the cluster, and so may write active alerts.

@@ -8,10 +8,10 @@ use anyhow::Context;
 use super::Drill;
 use crate::{
     cluster::Injector,
-    load::Flood,
+    load::{Flood, Surge},
     plan::{Member, Quorum, Step, affected, ids, names},
     recording::Injection,
-    scenario::Fault,
+    scenario::{Fault, Kind},
 };
 
 /// How long a fault waits for its target while another fault is in place. The wait prolongs that fault.
@@ -23,6 +23,7 @@ struct Active {
     index: usize,
     end_s: f64,
     flood: Option<Flood>,
+    surge: Option<Surge>,
 }
 
 impl Drill<'_> {
@@ -73,13 +74,16 @@ impl Drill<'_> {
         self.targeted.lock().extend(ids(&targets));
         self.clock.say(format!("INJECT {fault}: {}", names(&targets)));
         let started_us = self.clock.now_us();
-        let mut flood = None;
+        let (mut flood, mut surge) = (None, None);
         let injected = if fault.kind.is_partner_load() {
             let start = |partner| {
                 fault.searches_per_s.map_or_else(|| Flood::saturate(partner), |rate| Flood::start(partner, rate))
             };
             flood = self.clients.partner.as_ref().map(start);
             flood.as_ref().map(drop).context("there is no partner client")
+        } else if let (Kind::Surge, Some(client)) = (fault.kind, &self.clients.surge) {
+            surge = Some(Surge::start(client).await);
+            Ok(())
         } else {
             injector.inject(fault, &targets).await
         };
@@ -95,8 +99,9 @@ impl Drill<'_> {
             rejected: 0,
             affected_bytes: 0,
             failed,
+            surge: None,
         });
-        Some(Active { index: self.recording.faults.len() - 1, end_s: fault.end_s(), flood })
+        Some(Active { index: self.recording.faults.len() - 1, end_s: fault.end_s(), flood, surge })
     }
 
     /// Returns the targets and the quorum without them. The plan assumed a leader and healthy nodes, so this waits for
@@ -125,6 +130,10 @@ impl Drill<'_> {
         self.clock.say(format!("HEAL {}: {}", injection.fault, names(&injection.targets)));
         if injection.fault.kind.is_partner_load() {
             injection.rejected = active.flood.map_or(0, Flood::stop);
+            return;
+        }
+        if let Some(surge) = active.surge {
+            self.recording.faults[active.index].surge = self.note(surge.stop().await);
             return;
         }
         injection.affected_bytes = injector.affected_bytes(&injection.fault);

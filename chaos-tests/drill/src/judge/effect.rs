@@ -31,6 +31,7 @@ pub(super) fn confirm(recording: &Recording, outages: &[Outage], injection: &Inj
                 "{rejected} calls of the partner were rejected; the national p99 went from {before:.1} to {during:.1} ms"
             ));
         }
+        Kind::Surge => return super::surge::effect(injection.surge.as_ref().map(|it| it.undated).unwrap_or_default()),
         Kind::Link if injection.affected_bytes == 0 => return Err("it affected no packet".to_owned()),
         Kind::Link => return Ok(format!("{} bytes were delayed or held back", injection.affected_bytes)),
         Kind::SwitchMajority => {

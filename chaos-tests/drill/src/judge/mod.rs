@@ -5,6 +5,7 @@ mod faults;
 mod objectives;
 mod safety;
 mod service;
+mod surge;
 #[cfg(test)]
 mod tests;
 mod timeline;
@@ -19,6 +20,7 @@ pub use self::{
     objectives::Objective,
     safety::{Check, Safety},
     service::{Figures, Point, SiteService},
+    surge::SurgeResult,
     timeline::{Leadership, Outage},
 };
 use crate::{
@@ -68,6 +70,7 @@ pub struct Report {
     pub safety: Safety,
     pub objectives: Vec<Objective>,
     pub faults: Vec<FaultResult>,
+    pub surges: Vec<SurgeResult>,
     pub members: Vec<Member>,
     pub leaders: Vec<Leadership>,
     pub outages: Vec<Outage>,
@@ -87,7 +90,8 @@ pub fn judge(recording: &Recording) -> Report {
     let (leaders, outages) = (timeline::leaders(recording), timeline::outages(recording));
     let faults = faults::assess(recording, &leaders, &outages);
     let services = service::measure(recording);
-    let objectives = objectives::compare(recording, &services, &faults, &leaders, &outages);
+    let surges = surge::measure(recording);
+    let objectives = objectives::compare(recording, &services, &faults, &surges, &leaders, &outages);
     let safety = safety::check(recording);
     let load_sent_percent = service::sent_percent(recording, &services);
     let is_outage = |it: &&Objective| it.name.ends_with("gap_max_ms") && it.measured >= Some(OUTAGE_MS);
@@ -131,6 +135,7 @@ pub fn judge(recording: &Recording) -> Report {
         safety,
         objectives,
         faults,
+        surges,
         members: recording.members.clone(),
         leaders,
         outages,

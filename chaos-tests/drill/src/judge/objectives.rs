@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::{FaultResult, Figures, Leadership, Outage, SiteService, service};
+use super::{FaultResult, Figures, Leadership, Outage, SiteService, SurgeResult, service};
 use crate::{
     recording::{Recording, Service},
     scenario::Kind,
@@ -26,6 +26,7 @@ pub(super) fn compare(
     recording: &Recording,
     services: &[SiteService],
     faults: &[FaultResult],
+    surges: &[SurgeResult],
     leaders: &[Leadership],
     outages: &[Outage],
 ) -> Vec<Objective> {
@@ -43,6 +44,8 @@ pub(super) fn compare(
     let outage_s = crate::progress::seconds(measured.max().unwrap_or(0));
     let recovery_s = faults.iter().filter_map(|fault| Some(fault.recover_ms? / 1000.0)).reduce(f64::max);
     let changes = leaders.iter().skip(1).filter(|leader| leader.from_us >= recording.measured_from_us).count();
+    let surge_answers = surges.iter().filter_map(|surge| surge.answers_percent).reduce(f64::min);
+    let surge_dated_p99 = surges.iter().filter_map(|surge| surge.dated_p99_ms).reduce(f64::max);
     let at_most = |name, limit: Option<u32>, measured: Option<f64>| {
         let limit = f64::from(limit?);
         Some(Objective { name, limit, measured, met: measured.map(|measured| measured <= limit) })
@@ -66,6 +69,8 @@ pub(super) fn compare(
         at_least("search_fresh_min_percent", wanted.search_fresh_min_percent, searches(|it| it.fresh_percent)),
         at_most("node_outage_max_s", wanted.node_outage_max_s, Some(outage_s)),
         at_most("search_share_max_percent", wanted.search_share_max_percent, service::largest_share_percent(recording)),
+        at_least("surge_answers_min_percent", wanted.surge_answers_min_percent, surge_answers),
+        at_most("surge_dated_p99_max_ms", wanted.surge_dated_p99_max_ms, surge_dated_p99),
         // A watch does not know when healing began.
         at_most("recovery_max_s", wanted.recovery_max_s.filter(|_| !recording.watched), recovery_s),
         at_most("leader_changes_max", wanted.leader_changes_max, Some(changes as f64)),

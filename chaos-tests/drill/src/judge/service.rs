@@ -165,6 +165,6 @@ fn figures(calls: &[&CallRecord]) -> Figures {
     }
 }
 
-fn milliseconds(time: Duration) -> f64 {
+pub(super) fn milliseconds(time: Duration) -> f64 {
     time.as_micros() as f64 / 1000.0
 }

@@ -5,7 +5,7 @@ use alert_history::{Call, Change, Expects, Level, Operation, Outcome};
 use super::*;
 use crate::{
     plan::Topology,
-    recording::{CallRecord, Injection, Poll, Service, Sighting, Status},
+    recording::{CallRecord, Injection, Poll, Service, Sighting, Status, SurgeRecord, Tally},
     scenario::{Fault, Kind, Shape, Target},
 };
 
@@ -35,6 +35,7 @@ fn leader_killed() -> Recording {
             rejected: 0,
             affected_bytes: 0,
             failed: false,
+            surge: None,
         }],
         members,
         sites: vec!["lon".into()],
@@ -298,4 +299,54 @@ fn searches_that_stay_on_one_node_miss_the_spread() {
     let mut recording = leader_killed();
     spread(&mut recording, 2);
     assert_eq!(judge(&recording).verdict, Verdict::Held);
+}
+
+/// Adds a surge of 400 searches a second for 2 s, against a usual rate of 100. Both objectives hold.
+fn add_surge(recording: &mut Recording) -> &mut SurgeRecord {
+    let objectives = &mut recording.scenario.objectives;
+    (objectives.surge_answers_min_percent, objectives.surge_dated_p99_max_ms) = (Some(80.0), Some(500));
+    let usual = Tally { duration_us: 3 * SECOND, sent: 300, answered: 300, ..Tally::default() };
+    let undated =
+        Tally { duration_us: 2 * SECOND, sent: 800, answered: 180, failed: 600, refused: 590, attempts_of_failed: 900 };
+    recording.faults.push(Injection {
+        fault: Fault::new(Kind::Surge, Target::All, 3.0, 2.0),
+        targets: Vec::new(),
+        ..recording.faults[0].clone()
+    });
+    let surge = SurgeRecord { usual, undated, dated_us: vec![20_000; 50], dated_errors: Vec::new() };
+    recording.faults.last_mut().unwrap().surge.insert(surge)
+}
+
+#[test]
+fn a_surge_is_measured_against_its_usual_rate() {
+    let mut recording = leader_killed();
+    add_surge(&mut recording);
+    let report = judge(&recording);
+    assert_eq!(report.verdict, Verdict::Held, "{:?}", report.reasons);
+    let text = Vec::from_iter(crate::report::text(&report).split_whitespace().map(str::to_owned)).join(" ");
+    assert!(text.contains("3.0 s 100/s 400/s 90/s 90 % 1.50 0 of 50 20 ms"), "{text}");
+}
+
+#[test]
+fn the_worst_surge_counts_even_if_nothing_was_refused() {
+    assert_verdict(Verdict::Violated, "surge_answers_min_percent is 80, but the drill measured 7.00", |recording| {
+        add_surge(recording);
+        let collapsed = &mut add_surge(recording).undated;
+        (collapsed.answered, collapsed.refused) = (14, 0);
+    });
+    assert_verdict(Verdict::Violated, "surge_dated_p99_max_ms is 500, but the drill measured 700", |recording| {
+        add_surge(recording).dated_errors.push("OVERLOADED".into());
+        add_surge(recording);
+    });
+}
+
+#[test]
+fn a_surge_that_overloads_nothing_is_inconclusive() {
+    assert_verdict(Verdict::Inconclusive, "did not take effect: only 10 of 800", |recording| {
+        let undated = &mut add_surge(recording).undated;
+        (undated.answered, undated.failed, undated.refused) = (790, 10, 10);
+    });
+    assert_verdict(Verdict::Inconclusive, "surge_answers_min_percent could not be measured", |recording| {
+        recording.scenario.objectives.surge_answers_min_percent = Some(80.0);
+    });
 }

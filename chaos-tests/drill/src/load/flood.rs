@@ -32,11 +32,11 @@ const SEARCHERS: usize = 48;
 const FLOOD_DEADLINE: Duration = Duration::from_secs(3);
 const PERSONS: u64 = 20_000;
 
-/// The partner's client runs here, so that its work does not count as latency of the drill's own calls.
-pub(crate) static PARTNER_RUNTIME: LazyLock<Runtime> = LazyLock::new(|| {
+/// The client of an overload, flood or surge runs here, so that its work does not delay the drill's own calls.
+pub(crate) static OVERLOAD_RUNTIME: LazyLock<Runtime> = LazyLock::new(|| {
     Builder::new_multi_thread()
         .worker_threads(1)
-        .thread_name("partner")
+        .thread_name("overload")
         .enable_all()
         .build()
         .expect("a thread can be started")
@@ -56,13 +56,13 @@ pub(crate) fn flood_persons(authority: &'static str) -> impl Iterator<Item = pb:
 }
 
 /// The most expensive queries have many common names and no date of birth.
-fn expensive(number: usize) -> pb::Query {
+pub(super) fn expensive(number: usize) -> pb::Query {
     const NAMES: [&str; 11] =
         ["Mohammed", "Smith", "Maria", "Ali", "John", "Ahmed", "Jones", "David", "Khan", "Anna", "Singh"];
     pb::Query::person([0, 1, 2, 3, 4, 5].map(|at| NAMES[(number + at) % NAMES.len()]).join(" "))
 }
 
-fn is_rejection(error: &Error) -> bool {
+pub(super) fn is_rejection(error: &Error) -> bool {
     [codes::QUOTA_EXCEEDED, codes::OVERLOADED].contains(&cause_of(error))
 }
 
@@ -108,7 +108,7 @@ impl Flood {
 
     /// Keeps the workers busy with expensive queries, and holds as many batches open as it can.
     pub(crate) fn saturate(partner: &AlertClient) -> Self {
-        let _runtime = PARTNER_RUNTIME.enter();
+        let _runtime = OVERLOAD_RUNTIME.enter();
         let (rejected, mut callers) = (Arc::<AtomicU64>::default(), JoinSet::new());
         for caller in 0..SEARCHERS + BUSY_BATCHES + IDLE_BATCHES {
             let (partner, rejected) = (partner.with_deadline(FLOOD_DEADLINE), rejected.clone());

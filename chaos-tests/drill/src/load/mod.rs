@@ -4,6 +4,7 @@ pub mod alerts;
 mod flood;
 pub mod probe;
 mod registers;
+mod surge;
 
 use std::{
     collections::BTreeMap,
@@ -23,8 +24,9 @@ use parking_lot::Mutex;
 use tokio::task::JoinHandle;
 
 pub use flood::Flood;
-pub(crate) use flood::{PARTNER_RUNTIME, flood_persons};
+pub(crate) use flood::{OVERLOAD_RUNTIME, flood_persons};
 pub use registers::Registers;
+pub(crate) use surge::Surge;
 
 use self::probe::Probe;
 use crate::{

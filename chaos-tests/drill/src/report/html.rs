@@ -14,8 +14,8 @@ pub(super) fn page(report: &Report) -> String {
             .map(|text| escape(text));
     let (verdict, summary, removed) = (report.verdict, escape(&tables::summary(report)), report.alerts_removed);
     let reasons: String = report.reasons.iter().map(|reason| format!("<li>{}</li>", escape(reason))).collect();
-    let [guarantees, objectives, faults, services, rules] =
-        [tables::guarantees, tables::objectives, tables::faults, tables::services, tables::rules]
+    let [guarantees, objectives, faults, surges, services, rules] =
+        [tables::guarantees, tables::objectives, tables::faults, tables::surges, tables::services, tables::rules]
             .map(|of| table(&of(report)));
     let rules_note = escape(&report.rules.note);
     let (timeline, usage) = (chart::timeline(report), chart::usage(report));
@@ -50,6 +50,7 @@ pub(super) fn page(report: &Report) -> String {
 {faults}
 <p class="note">Detected and New leader count from the start of the fault. Recovered counts from the start of healing
 until every node is healthy. A gap is the longest time without a successful call at any one site.</p>
+{surges}
 <h2>Who would have been paged</h2>
 {rules}
 <p class="note">{rules_note}</p>

@@ -25,7 +25,7 @@ pub fn write(report: &Report, directory: &Path) -> anyhow::Result<PathBuf> {
 /// The summary for the terminal. It ends with the verdict and its reasons.
 pub fn text(report: &Report) -> String {
     let tables =
-        [tables::faults(report), tables::guarantees(report), tables::objectives(report), tables::rules(report)];
+        [tables::faults, tables::surges, tables::guarantees, tables::objectives, tables::rules].map(|of| of(report));
     let tables: String =
         tables.iter().filter(|table| !table.rows.is_empty()).map(|table| format!("\n{table}")).collect();
     let reasons: String = report.reasons.iter().map(|reason| format!("\n  - {reason}")).collect();

@@ -83,6 +83,20 @@ pub(super) fn faults(report: &Report) -> Table {
     Table { header, rows: rows.collect() }
 }
 
+pub(super) fn surges(report: &Report) -> Table {
+    let rows = report.surges.iter().map(|surge| {
+        let mut row = vec![format!("{:.1} s", seconds(surge.started_us))];
+        row.extend([surge.usual_per_s, surge.offered_per_s, surge.answers_per_s].map(|rate| format!("{rate:.0}/s")));
+        row.push(surge.answers_percent.map_or("-".to_owned(), |percent| format!("{percent:.0} %")));
+        row.push(surge.attempts_per_failed_search.map_or("-".to_owned(), |attempts| format!("{attempts:.2}")));
+        row.extend([format!("{} of {}", surge.dated_failed, surge.dated), time(surge.dated_p99_ms)]);
+        row
+    });
+    let header =
+        &["Surge at", "Usual", "Offered", "Answered", "Of usual", "Attempts per failure", "Dated failed", "Dated p99"];
+    Table { header, rows: rows.collect() }
+}
+
 pub(super) fn guarantees(report: &Report) -> Table {
     let rows = report.safety.checks.iter().map(|check| {
         vec![check.name.to_owned(), check.findings.checked.to_string(), format!("{:?}", check.verdict).to_lowercase()]

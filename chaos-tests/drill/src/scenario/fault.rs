@@ -42,6 +42,7 @@ pub enum Kind {
     Link,
     SwitchMajority,
     SiteLoss,
+    Surge,
 }
 
 impl Kind {
@@ -52,7 +53,7 @@ impl Kind {
 
     /// False if the fault acts on no node in particular.
     pub fn has_target(self) -> bool {
-        !matches!(self, Self::Overload | Self::Flood | Self::StoreHang | Self::CpuBusy)
+        !matches!(self, Self::Overload | Self::Flood | Self::Surge | Self::StoreHang | Self::CpuBusy)
     }
 
     /// True if the drill itself causes the fault, with a partner's certificate.

@@ -15,6 +15,8 @@ pub use soak::{Random, SOAK_KINDS, Soak};
 
 /// The longest time that a scenario may name: one day.
 pub const SECONDS_MAX: f64 = 86_400.0;
+/// The deadline of each search of a surge.
+pub(crate) const SURGE_DEADLINE_MS: u32 = 700;
 const ALERTS_MAX: u32 = 1_000_000;
 const KBIT_PER_S: RangeInclusive<u32> = 64..=1_000_000;
 
@@ -116,6 +118,10 @@ pub struct Objectives {
     pub node_outage_max_s: Option<u32>,
     /// The share of a site's searches that one node answers.
     pub search_share_max_percent: Option<u32>,
+    /// The rate of answers during a surge, against the usual rate.
+    pub surge_answers_min_percent: Option<f64>,
+    /// Of the dated searches that the caller of a surge sends beside it.
+    pub surge_dated_p99_max_ms: Option<u32>,
     pub recovery_max_s: Option<u32>,
     pub leader_changes_max: Option<u32>,
     pub leader_changes_min: Option<u32>,
@@ -186,10 +192,13 @@ impl Scenario {
             ("objectives.search_availability_min_percent", objectives.search_availability_min_percent),
             ("objectives.search_complete_min_percent", objectives.search_complete_min_percent),
             ("objectives.search_fresh_min_percent", objectives.search_fresh_min_percent),
+            ("objectives.surge_answers_min_percent", objectives.surge_answers_min_percent),
         ] {
             within(key, percent.unwrap_or_default(), 0.0..=100.0)?;
         }
         within("objectives.search_share_max_percent", objectives.search_share_max_percent.unwrap_or(1), 1..=100)?;
+        let dated_p99_max_ms = objectives.surge_dated_p99_max_ms.unwrap_or(1);
+        within("objectives.surge_dated_p99_max_ms", dated_p99_max_ms, 1..=SURGE_DEADLINE_MS - 1)?;
         for limit_ms in [objectives.write_p99_max_ms, objectives.search_p99_max_ms].into_iter().flatten() {
             ensure!(
                 limit_ms < load.deadline_ms,
@@ -235,6 +244,7 @@ mod tests {
             ("[abort]\nrecovery_s = nan".to_owned(), "abort.recovery_s must be from 1 to 86400, not NaN"),
             ("[cluster]\nnodes = 2".to_owned(), "cluster.sites must be from 1 to 2, not 3"),
             ("[cluster]\nsites = ['a', 'a']".to_owned(), "names a site twice"),
+            ("[objectives]\nsurge_dated_p99_max_ms = 700".to_owned(), "must be from 1 to 699, not 700"),
             (fault("kind = 'melt'"), "unknown variant `melt`"),
             (fault("kind = 'kill'"), "fault 1: the kind kill needs the key target"),
             (fault("kind = 'kill'\ntarget = 'node:one'"), "unknown target 'node:one'"),

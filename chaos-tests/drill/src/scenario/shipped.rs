@@ -38,6 +38,7 @@ pub const SHIPPED: &[(&str, &str)] = shipped![
     "restore-from-backup",
     "partner-overload",
     "partner-flood",
+    "national-surge",
     "rolling-replacement",
     "balanced-cut-off",
     "balanced-restart",

@@ -48,6 +48,7 @@ impl Soak {
             Kind::Restore,
             Kind::Overload,
             Kind::Flood,
+            Kind::Surge,
             Kind::FallBehind,
             Kind::Link,
             Kind::SwitchMajority,

@@ -139,7 +139,9 @@ impl ClusterFile {
             _ if matches!(kind, Kind::Link | Kind::SwitchMajority | Kind::SiteLoss) => {
                 Some("it needs a local cluster; cause it yourself during `alert-chaos watch`".to_owned())
             }
-            _ if kind == Kind::FallBehind => Some("it imports active alerts, so it needs a local cluster".to_owned()),
+            _ if matches!(kind, Kind::FallBehind | Kind::Surge) => {
+                Some("it imports active alerts, so it needs a local cluster".to_owned())
+            }
             None if kind.is_partner_load() => {
                 self.clients.partner.is_none().then(|| "the cluster file has no clients.partner".to_owned())
             }
@@ -187,6 +189,7 @@ mod tests {
         assert_eq!(inject.to_string(), "ssh node2.alerts.example sudo /usr/local/sbin/drill-delay on 80 5");
         assert_eq!(heal.to_string(), "ssh node2.alerts.example sudo /usr/local/sbin/drill-delay off");
         assert_eq!(file.missing(Kind::Restore).unwrap(), "the cluster file has no [faults.restore]");
+        assert!(file.missing(Kind::Surge).unwrap().contains("needs a local cluster"));
     }
 
     #[test]

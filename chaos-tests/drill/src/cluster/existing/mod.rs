@@ -47,14 +47,17 @@ pub async fn connect(file: &ClusterFile) -> anyhow::Result<(Clients, Topology)> 
     };
     let sites = topology.sites().into_iter().map(site).collect::<Result<_, _>>()?;
     let partner = file.clients.partner.as_ref().map(|path| {
-        let _runtime = crate::load::PARTNER_RUNTIME.enter();
+        let _runtime = crate::load::OVERLOAD_RUNTIME.enter();
         client_of(file, path, None)
     });
     let partner = partner.transpose()?;
     let ops = Targets::default();
     ops.lock().extend(file.nodes.iter().filter_map(|node| node.ops.clone()));
     let authority = file.authority.clone();
-    Ok((Clients { operator, sites, partner, authority, is_local: false, nodes: Vec::new(), ops }, topology))
+    Ok((
+        Clients { operator, sites, partner, surge: None, authority, is_local: false, nodes: Vec::new(), ops },
+        topology,
+    ))
 }
 
 fn client_of(file: &ClusterFile, path: &Path, site: Option<&str>) -> anyhow::Result<AlertClient> {

@@ -22,7 +22,7 @@ use futures::{TryStreamExt, stream};
 use self::{busy::BusyCores, network::Network};
 use super::{Clients, Injector, SiteClients, client};
 use crate::{
-    load::{PARTNER_RUNTIME, flood_persons},
+    load::{OVERLOAD_RUNTIME, flood_persons},
     plan::{Member, Topology},
     rules::Targets,
     scenario::{Fault, Kind, Scenario},
@@ -37,6 +37,8 @@ const LOW_DISK_FREE_MIB: u64 = 40;
 const STOP_LIMIT: Duration = Duration::from_secs(60);
 /// The partner's quota on each node.
 const PARTNER_SEARCHES_PER_S: u32 = 20;
+/// The largest caller quota that a node accepts.
+const CALLER_CALLS_MAX: u64 = 10_000_000;
 /// The authority of the harness's bureau.
 const AUTHORITY: &str = "nca";
 
@@ -123,7 +125,7 @@ impl Local {
         }
         local.import("stored", shape.alerts).await?;
         let has_flood = scenario.uses(|kind| kind == Kind::Flood);
-        if has_flood {
+        if has_flood || scenario.uses(|kind| kind == Kind::Surge) {
             local.import_alerts(flood_persons(AUTHORITY)).await?;
         }
         if scenario.uses(Kind::is_partner_load) {
@@ -163,6 +165,10 @@ impl Local {
             node.configure(|config| (config.storage.block_cache_mib, config.storage.write_buffer_mib) = (mib, mib))?;
             node.configure(|config| config.storage.snapshot_log_bytes = mib << 20)?;
         }
+        if self.scenario.uses(|kind| kind == Kind::Surge) {
+            // On a fast host, the caller's quota would stop the surge before it reaches the workers.
+            node.configure(|config| config.limits.caller_calls_per_s = CALLER_CALLS_MAX)?;
+        }
         if self.scenario.uses(needs_disks) {
             // The Raft log and the audit log grow throughout a soak.
             let minutes = self.scenario.faults.iter().map(Fault::end_s).fold(0.0, f64::max) as u64 / 60;
@@ -197,18 +203,18 @@ impl Local {
                 balanced: balanced.transpose()?,
             })
         };
-        let partner = || {
-            let _runtime = PARTNER_RUNTIME.enter();
-            self.client(&partner_name(), None)
+        let overloading = |name: &str| {
+            let _runtime = OVERLOAD_RUNTIME.enter();
+            self.client(name, None)
         };
-        let has_overload = self.scenario.uses(Kind::is_partner_load);
         Ok(Clients {
             is_local: true,
             nodes: self.cluster.nodes(),
             ops: self.ops.clone(),
             operator: self.client("operator", None)?,
             sites: Topology::of_shape(&self.scenario.cluster).sites().iter().map(site).collect::<Result<_, _>>()?,
-            partner: has_overload.then(partner).transpose()?,
+            partner: self.scenario.uses(Kind::is_partner_load).then(|| overloading(&partner_name())).transpose()?,
+            surge: self.scenario.uses(|kind| kind == Kind::Surge).then(|| overloading("search")).transpose()?,
             authority: AUTHORITY.to_owned(),
         })
     }
@@ -297,7 +303,7 @@ impl Injector for Local {
             }
             Kind::SwitchMajority => self.switch_majority(targets).await,
             Kind::Replace | Kind::Wipe | Kind::Restore | Kind::SiteLoss => rebuild::destroy(&nodes),
-            Kind::Overload | Kind::Flood => unreachable!("the drill sends an overload itself"),
+            Kind::Overload | Kind::Flood | Kind::Surge => unreachable!("the drill sends an overload itself"),
         }
     }
 
