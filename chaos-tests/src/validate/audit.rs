@@ -32,8 +32,9 @@ pub fn check_audit(logs: &[AuditLog], searches: &[Searched], end_us: u64) -> Fin
             let mut at = 0;
             while let Ok(frame) = read_frame(&bytes[at..]) {
                 at += frame.length;
-                let key = (log.node.as_str(), frame.record.search_id.clone());
-                records.entry(key).or_default().push(frame.record);
+                for record in frame.records {
+                    records.entry((log.node.as_str(), record.search_id.clone())).or_default().push(record);
+                }
             }
         }
         let report = verifier.finish();

@@ -65,7 +65,7 @@ impl Changes {
         for (node, mut rest) in logs.iter().flat_map(|log| log.files.iter().map(|(_, bytes)| (&log.node, &bytes[..]))) {
             while let Ok(frame) = read_frame(rest) {
                 rest = &rest[frame.length..];
-                if let Some(change) = change_of(&frame.record, frame.record.revision) {
+                if let Some(change) = change_of(frame.first(), frame.first().revision) {
                     copies.entry(change).or_default().insert(node);
                 }
             }

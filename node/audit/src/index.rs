@@ -88,7 +88,7 @@ impl Index {
         let (contents, mut keys) = (&mut self.contents, Vec::new());
         while !bytes.is_empty() {
             let frame = read_frame(bytes)?;
-            let (record, end, last) = (&frame.record, contents.end(), contents.blocks.last());
+            let (record, end, last) = (frame.first(), contents.end(), contents.blocks.last());
             let at_ms = field_ms(&record.at).unwrap_or(0);
             let follows = last.is_some_and(|last| {
                 last.last_sequence.checked_add(1) == Some(record.sequence) && record.previous_hash == contents.head
@@ -109,10 +109,11 @@ impl Index {
             }
             let number = contents.blocks.len() - 1;
             let block = &mut contents.blocks[number];
-            (block.place.end, block.last_sequence, block.last_ms) = (end + frame.length as u64, record.sequence, at_ms);
+            (block.place.end, block.last_sequence, block.last_ms) =
+                (end + frame.length as u64, frame.last_sequence(), at_ms);
             let called_ms = called_at_ms(record);
             (block.min_ms, block.max_ms) = (block.min_ms.min(called_ms), block.max_ms.max(called_ms));
-            add_keys(record, self.is_version_2, &mut keys);
+            frame.records.iter().for_each(|record| add_keys(record, self.is_version_2, &mut keys));
             self.postings.extend(keys.drain(..).map(|key| (key, number as u32)));
             (contents.head, bytes) = (frame.hash, &bytes[frame.length..]);
         }

@@ -139,11 +139,12 @@ impl FileReader {
         let bytes = self.frames(disk, block)?;
         let (mut rest, mut records) = (&bytes[..], Vec::new());
         while !rest.is_empty() {
-            let Frame { record, hash, length } = read_frame(rest).map_err(|error| damaged(&self.file.path, error))?;
-            records.push(match record.attempts.first() {
+            let Frame { records: framed, hash, length } =
+                read_frame(rest).map_err(|error| damaged(&self.file.path, error))?;
+            records.extend(framed.into_iter().map(|record| match record.attempts.first() {
                 Some(committed) => pb::AuditRecord { at: committed.at, ..record },
                 None => pb::AuditRecord { receipt: receipt(&record.node, record.sequence, &hash), ..record },
-            });
+            }));
             rest = &rest[length..];
         }
         if !records.iter().map(|record| record.sequence).eq(block.first_sequence..=block.last_sequence) {

@@ -9,7 +9,7 @@
 
 use std::{io, ops::Range, path::Path};
 
-use alert_core::audit::{Chain, RECORD_BYTES_MAX, read_frame};
+use alert_core::audit::{Chain, RECORD_BYTES_MAX, read_frame, record_count};
 use prost::encoding::{decode_varint, encode_varint};
 
 use crate::{Disk, damaged, disk::read_exact};
@@ -46,7 +46,7 @@ fn put_link(sequence: u64, previous: &[u8; HASH_BYTES], out: &mut Vec<u8>) {
 
 /// The block for the frames of an unbroken chain.
 pub fn compress(frames: &[u8]) -> Option<Vec<u8>> {
-    let first = read_frame(frames).ok()?.record;
+    let first = read_frame(frames).ok()?.records.swap_remove(0);
     let (mut rest, mut stripped, mut sequence) = (frames, Vec::with_capacity(frames.len()), first.sequence);
     let mut last = frames;
     while let Some((length, after)) = rest.split_first_chunk() {
@@ -55,7 +55,7 @@ pub fn compress(frames: &[u8]) -> Option<Vec<u8>> {
         encode_varint(record.len() as u64, &mut stripped);
         stripped.extend(record);
         last = &after[..length];
-        (rest, sequence) = (after.get(length + CHECKSUM_BYTES..)?, sequence.checked_add(1)?);
+        (rest, sequence) = (after.get(length + CHECKSUM_BYTES..)?, sequence.checked_add(record_count(record)?)?);
     }
     let compressed = zstd::bulk::compress(&stripped, LEVEL).ok()?;
     let sizes = [compressed.len(), frames.len()].map(|size| (size as u32).to_le_bytes()).concat();
@@ -88,7 +88,8 @@ fn expand(block: &[u8]) -> Option<Vec<u8>> {
         record.clear();
         put_link(chain.next_sequence, &chain.head, &mut record);
         record.extend(rest.split_off(..length)?);
-        chain = Chain { next_sequence: chain.next_sequence.checked_add(1)?, head: blake3::hash(&record).into() };
+        let next_sequence = chain.next_sequence.checked_add(record_count(&record)?)?;
+        chain = Chain { next_sequence, head: blake3::hash(&record).into() };
         frames.extend((record.len() as u32).to_le_bytes());
         frames.extend(&record);
         frames.extend(&chain.head[..CHECKSUM_BYTES]);

@@ -9,7 +9,7 @@ use std::{
 use alert_audit::{Directory, Disk, Filter, Indexes, LogFile, RealDisk, Selector};
 use alert_core::{
     alert::time::from_ms,
-    audit::{Chain, End, Verifier, file_name},
+    audit::{Chain, End, GroupEntry, Verifier, file_name},
     pb,
 };
 use prost::Message;
@@ -19,10 +19,9 @@ use tempfile::TempDir;
 const ZONE: &str = "P<UTOERIKSSON<<ANNA<MARIA<<<<<<<<<<<<<<<<<<<\nL898902C36UTO7408122F1204159ZE184226B<<<<<10";
 const RECORDS: u64 = 1000;
 
-/// The frames of a log. It must not change, because the fixture is made from it.
-fn frames() -> Vec<Vec<u8>> {
-    let mut chain = Chain::new("c", "n");
-    let frame = |number: u64| {
+/// The records of a log. They must not change, because the fixtures are made from them.
+fn records() -> Vec<pb::AuditRecord> {
+    let record = |number: u64| {
         let zone = pb::Query { mrz: ZONE.into(), ..Default::default() };
         let queries = [pb::Query::person("Zo\u{eb} O'Hara"), zone]
             .map(|it| pb::KeyedQuery { key: String::new(), query: Some(it) })
@@ -37,19 +36,43 @@ fn frames() -> Vec<Vec<u8>> {
         let disclosed = Vec::from_iter(
             (number == 300).then(|| pb::AuditDisclosure { alert_id: "ABROAD:x".into(), ..Default::default() }),
         );
-        let mut record = pb::AuditRecord {
+        pb::AuditRecord {
             at: Some(from_ms(number)),
             operation: operation.into(),
             asked,
             context,
             disclosed,
             ..Default::default()
-        };
+        }
+    };
+    (1..=RECORDS).map(record).collect()
+}
+
+fn frames() -> Vec<Vec<u8>> {
+    let mut chain = Chain::new("c", "n");
+    let frame = |mut record| {
         let mut frame = Vec::new();
         chain.append(&mut record, &mut frame);
         frame
     };
-    (1..=RECORDS).map(frame).collect()
+    records().into_iter().map(frame).collect()
+}
+
+/// The same records in group frames of up to eight.
+fn grouped() -> Vec<u8> {
+    let (mut chain, mut bytes) = (Chain::new("c", "n"), Vec::new());
+    for group in records().chunk_by(|one, next| one.operation == next.operation).flat_map(|run| run.chunks(8)) {
+        let entries = Vec::from_iter(group.iter().cloned().map(|it| GroupEntry {
+            context: it.context.unwrap().encode_to_vec(),
+            asked: it.asked,
+            disclosed: it.disclosed,
+            ..Default::default()
+        }));
+        let mut common =
+            pb::AuditRecord { at: group[0].at, operation: group[0].operation.clone(), ..Default::default() };
+        chain.append_group(&mut common, &entries, &mut bytes);
+    }
+    bytes
 }
 
 fn only_file(directory: &Path) -> LogFile {
@@ -130,18 +153,24 @@ fn an_index_of_version_1_hides_no_source() {
 
 #[test]
 fn the_files_of_formats_2_and_3_are_still_read() {
-    ["tests/format-2", "tests/format-3"].into_iter().for_each(check_fixture);
+    ["tests/format-2", "tests/format-3"].into_iter().for_each(|name| check_fixture(name, &frames().concat()));
 }
 
-fn check_fixture(name: &str) {
+#[test]
+fn the_group_frames_of_format_4_are_read_as_one_record_for_each_search() {
+    check_fixture("tests/format-4", &grouped());
+    check_terms(&plain(&grouped()).1);
+}
+
+fn check_fixture(name: &str, frames: &[u8]) {
     let fixture = Path::new(env!("CARGO_MANIFEST_DIR")).join(name);
     if std::env::var_os("WRITE_AUDIT_FIXTURE").is_some() && !fixture.exists() {
         fs::create_dir(&fixture).unwrap();
-        fs::write(fixture.join(file_name(1)), frames().concat()).unwrap();
+        fs::write(fixture.join(file_name(1)), frames).unwrap();
         seal(&RealDisk, &only_file(&fixture)).unwrap();
     }
     let file = only_file(&fixture);
-    assert!(file.read(&RealDisk, 0..file.size_bytes).unwrap() == frames().concat());
+    assert!(file.read(&RealDisk, 0..file.size_bytes).unwrap() == frames);
     assert_eq!(faults(&file), "", "other terms need a new version of the index");
     let reader = Indexes::default().open(&RealDisk, file.clone(), &Filter::default(), End::Whole).unwrap();
     assert!(reader.index_error.is_none());

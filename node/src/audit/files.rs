@@ -68,7 +68,7 @@ pub fn open(files: &dyn FileSystem, directory: &Path, options: &AuditOptions) ->
             Ok(frame) => {
                 chain.follow(&frame);
                 offset += frame.length;
-                found = frame.record.node;
+                found.clone_from(&frame.first().node);
             }
             Err(what) if is_torn(&bytes[offset..], &what) => {
                 // The audit disk may be full.
@@ -183,6 +183,6 @@ fn first_ms(files: &dyn FileSystem, file: &LogFile) -> io::Result<Option<u64>> {
     }
     Ok(frame
         .ok()
-        .filter(|frame| Some(frame.record.sequence) == file.first_sequence())
-        .and_then(|frame| field_ms(&frame.record.at)))
+        .filter(|frame| Some(frame.first().sequence) == file.first_sequence())
+        .and_then(|frame| field_ms(&frame.first().at)))
 }

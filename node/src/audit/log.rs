@@ -13,8 +13,8 @@ use alert_core::{
 };
 use alert_runtime::{
     backend::{
-        AuditBackend, AuditEntry, AuditError, AuditPage, AuditQuestion, AuditSink, AuditVerdict, BoxFuture, ClosedLog,
-        Receipt, record_of,
+        AuditBackend, AuditEntry, AuditError, AuditGroup, AuditPage, AuditQuestion, AuditSink, AuditVerdict, BoxFuture,
+        ClosedLog, Receipt, record_of,
     },
     health::{Condition, Duty, Health, Phase},
     limits,
@@ -52,7 +52,19 @@ pub struct AuditOptions {
 pub(super) enum Content {
     /// The writer numbers them.
     Attempts(Vec<AuditEntry>),
+    /// The same, with their common fields stored once.
+    Group(Box<AuditGroup>),
     Records(Vec<pb::AuditRecord>),
+}
+
+impl Content {
+    pub(super) fn len(&self) -> usize {
+        match self {
+            Self::Attempts(entries) => entries.len(),
+            Self::Group(group) => group.entries.len(),
+            Self::Records(records) => records.len(),
+        }
+    }
 }
 
 /// Records that were handed over together. They share one write and one fsync.
@@ -138,11 +150,7 @@ impl AuditLog {
     }
 
     pub(super) async fn make_durable(&self, content: Content) -> Result<Vec<Receipt>, AuditError> {
-        let count = match &content {
-            Content::Attempts(entries) => entries.len(),
-            Content::Records(records) => records.len(),
-        };
-        let room = Arc::clone(&self.room).try_acquire_many_owned(u32::try_from(count).unwrap_or(u32::MAX));
+        let room = Arc::clone(&self.room).try_acquire_many_owned(u32::try_from(content.len()).unwrap_or(u32::MAX));
         let ((reply, receipts), _room) = (oneshot::channel(), room.map_err(|_| AuditError::Overloaded)?);
         let closed = || AuditError::Unwritable("the log is closed".into());
         self.queue.send(Waiting { content, reply, _room }).map_err(|_| closed())?;
@@ -276,6 +284,13 @@ impl AuditSink for AuditLog {
             }
             self.make_durable(Content::Attempts(entries)).await
         })
+    }
+
+    fn record_group(&self, group: AuditGroup) -> BoxFuture<'_, Result<Vec<Receipt>, AuditError>> {
+        match group.entries.len() {
+            0 | 1 => self.record_all(group.into_entries()),
+            _ => Box::pin(self.make_durable(Content::Group(Box::new(group)))),
+        }
     }
 
     fn record_intent(&self, entry: AuditEntry) -> BoxFuture<'_, Result<Receipt, AuditError>> {

@@ -13,11 +13,11 @@ use std::{
 
 use alert_core::{
     alert::{AlertId, Caller, Role},
-    audit::{ASKED_BYTES_MAX, ASKED_IN_VAIN_BYTES_MAX, Anchor, Chain},
+    audit::{ASKED_BYTES_MAX, ASKED_IN_VAIN_BYTES_MAX, Anchor, Chain, GroupEntry, read_frame},
     pb,
 };
 use alert_runtime::{
-    backend::{AuditBackend, AuditEntry, AuditPage, AuditQuestion, AuditSink, Receipt},
+    backend::{AuditBackend, AuditEntry, AuditGroup, AuditPage, AuditQuestion, AuditSink, Receipt},
     limits,
     seam::{Blocking, Clock, Host, Lane, SystemClock, Threads},
 };
@@ -103,6 +103,56 @@ async fn records_handed_over_together_get_their_own_receipts_and_count_against_t
     let too_many = vec![entry(6); limits::AUDIT_QUEUE_RECORDS_MAX + 1];
     assert_eq!(log.record_all(too_many).await, Err(alert_runtime::backend::AuditError::Overloaded));
     assert_eq!(log.record(entry(6)).await.unwrap().sequence(), Some(6));
+}
+
+/// Each search has another officer, and a request of `bytes` bytes.
+fn group(numbers: impl Iterator<Item = u8>, bytes: usize) -> AuditGroup {
+    let one = |number| {
+        let AuditEntry { search_id, disclosed, .. } = entry(number);
+        let (officer_ref, officer_verified_by) = (format!("PC{number}"), format!("issuer-{number}"));
+        let context = pb::CallContext { search_id: search_id.to_string(), officer_ref, ..Default::default() };
+        let (context, asked) = (context.encode_to_vec(), vec![number; bytes]);
+        (search_id, GroupEntry { context, asked, disclosed, attempt: 0, officer_verified_by })
+    };
+    AuditGroup { common: entry(0), entries: numbers.map(one).collect() }
+}
+
+#[tokio::test]
+async fn a_group_is_one_frame_and_reads_like_its_single_records() {
+    let mut found = Vec::new();
+    for is_grouped in [true, false] {
+        let directory = tempfile::tempdir().unwrap();
+        let (log, group) = (open(directory.path()).await.unwrap(), group([1, 2, 3, 1].into_iter(), 10));
+        let receipts = if is_grouped { log.record_group(group) } else { log.record_all(group.into_entries()) };
+        let receipts = receipts.await.unwrap();
+        let first = read_frame(&fs::read(only_file(directory.path())).unwrap()).unwrap();
+        assert_eq!(first.records.len(), if is_grouped { 4 } else { 1 });
+        drop(log);
+
+        let log = open(directory.path()).await.unwrap();
+        assert_eq!(log.record(entry(9)).await.unwrap().sequence(), Some(5));
+        let verdict = log.verify(None, Vec::new()).await.unwrap();
+        assert_eq!((verdict.intact, verdict.records), (true, 5));
+        let mut records = Vec::new();
+        for receipt in receipts {
+            let [record] = log.find(behind(receipt), 0, u64::MAX, 0, 10).await.unwrap().records.try_into().unwrap();
+            records.push(pb::AuditRecord { previous_hash: vec![], receipt: String::new(), attempts: vec![], ..record });
+        }
+        found.push(records);
+    }
+    assert_eq!(found[0], found[1]);
+    let numbers = Vec::from_iter(found[0].iter().map(|it| (it.sequence, it.attempt)));
+    assert_eq!(numbers, [(1, 1), (2, 1), (3, 1), (4, 2)]);
+}
+
+#[tokio::test]
+async fn a_group_that_exceeds_a_frame_takes_several() {
+    let directory = tempfile::tempdir().unwrap();
+    let log = open(directory.path()).await.unwrap();
+    let count = alert_core::audit::RECORD_BYTES_MAX / 100_000 + 1;
+    let receipts = log.record_group(group(1..=count as u8, 100_000)).await.unwrap();
+    assert!(receipts.iter().filter_map(Receipt::sequence).eq(1..=count as u64));
+    assert_eq!(log.verify(None, Vec::new()).await.unwrap().records, count as u64);
 }
 
 #[tokio::test]

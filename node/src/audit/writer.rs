@@ -9,18 +9,19 @@ use std::{
 
 use alert_core::{
     alert::{AlertId, time::field_ms},
-    audit::{self, Chain},
+    audit::{self, Chain, GroupEntry},
     mutants::Mutant,
     pb,
 };
 use alert_runtime::{
-    backend::{AuditError, Receipt, record_of},
+    backend::{AuditError, AuditGroup, Receipt, record_of},
     health::{Condition, Health},
     limits,
     ops::metric::{AUDIT_SEQUENCE, AUDIT_SYNC_DURATION, AUDIT_SYNC_SECONDS, AUDIT_SYNCS},
     seam::{AppendFile, Host, Lane},
 };
 use alert_storage::DiskWork;
+use prost::Message;
 use tokio::sync::{mpsc, watch};
 
 use super::{
@@ -33,6 +34,18 @@ use super::{
 
 /// Enough for the frame of most searches.
 const FRAME_BYTES_USUAL: usize = 512;
+/// A group's frame takes entries until it has this size. So it stays far below [`audit::RECORD_BYTES_MAX`].
+const GROUP_FRAME_BYTES: usize = 256 * 1024;
+
+/// The content of one write.
+#[derive(Default)]
+struct Frames {
+    /// A record alone, or the common fields of a group and its entries.
+    frames: Vec<(pb::AuditRecord, Vec<GroupEntry>)>,
+    records: usize,
+    /// The search ids whose attempts were numbered.
+    numbered: Vec<AlertId>,
+}
 
 /// How often each recent question was attempted on this node.
 #[derive(Default)]
@@ -44,13 +57,9 @@ pub struct Attempts {
 
 impl Attempts {
     /// Takes back the numbers of records that were not written.
-    fn undo(&mut self, records: &[pb::AuditRecord]) {
-        for id in records
-            .iter()
-            .filter(|it| it.attempt > 0 && it.attempts.is_empty())
-            .filter_map(|it| it.search_id.parse().ok())
-        {
-            self.counts.entry(id).and_modify(|count| *count = count.saturating_sub(1));
+    fn undo(&mut self, numbered: &[AlertId]) {
+        for id in numbered {
+            self.counts.entry(*id).and_modify(|count| *count = count.saturating_sub(1));
         }
     }
 
@@ -101,14 +110,13 @@ impl Writer {
                 // Unary calls that are runnable now can share this fsync.
                 alert_runtime::seam::requeue().await;
             }
-            let (mut records, mut callers, mut next) = (Vec::new(), Vec::new(), Some(first));
+            let (mut frames, mut callers, mut next) = (Frames::default(), Vec::new(), Some(first));
             while let Some(Waiting { content, reply, .. }) = next {
-                let from = records.len();
-                self.add_records(content, &mut records);
-                callers.push((reply, from..records.len()));
-                next = if records.len() < limits::AUDIT_GROUP_RECORDS_MAX { waiting.try_recv().ok() } else { None };
+                callers.push((reply, frames.records..frames.records + content.len()));
+                self.add(content, &mut frames);
+                next = if frames.records < limits::AUDIT_GROUP_RECORDS_MAX { waiting.try_recv().ok() } else { None };
             }
-            match self.write(records).await {
+            match self.write(frames).await {
                 Ok(mut receipts) => {
                     for (caller, own) in callers {
                         let own = receipts[own].iter_mut().map(|receipt| Receipt(std::mem::take(&mut receipt.0)));
@@ -125,50 +133,53 @@ impl Writer {
         }
     }
 
-    async fn write(&mut self, mut records: Vec<pb::AuditRecord>) -> Result<Vec<Receipt>, AuditError> {
+    async fn write(&mut self, Frames { mut frames, records, numbered }: Frames) -> Result<Vec<Receipt>, AuditError> {
         if let Some(failed) = self.failed.clone() {
             return Err(failed);
         }
-        if records.is_empty() {
+        if records == 0 {
             return Ok(Vec::new());
         }
         let mut tail = self.tail.take().expect("one write at a time, and each gives the tail back");
         let (host, directory, head) = (self.host.clone(), self.options.directory.clone(), self.head.clone());
         let (history, sealing) = (Arc::clone(&self.history), self.sealing.clone());
         let write = move || {
-            let mut bytes = Vec::with_capacity(records.len() * FRAME_BYTES_USUAL);
-            let mut receipts = Vec::with_capacity(records.len());
+            let mut bytes = Vec::with_capacity(records * FRAME_BYTES_USUAL);
+            let mut receipts = Vec::with_capacity(records);
             let (first, before) = (tail.chain.next_sequence, tail.chain.clone());
-            for record in &mut records {
-                tail.chain.append(record, &mut bytes);
-                receipts.push(Receipt::new(&record.node, record.sequence, &tail.chain.head));
+            for (record, entries) in &mut frames {
+                tail.chain.append_group(record, entries, &mut bytes);
+                let sequences = record.sequence..tail.chain.next_sequence;
+                receipts.extend(sequences.map(|sequence| Receipt::new(&record.node, sequence, &tail.chain.head)));
             }
-            let first_ms = records.first().and_then(|record| field_ms(&record.at));
+            let first_ms = frames.first().and_then(|(record, _)| field_ms(&record.at));
             let begun = if first == 1 { history.begin_log(first_ms.unwrap_or(0)) } else { Ok(()) };
             let result = begun.and_then(|()| append(&host, &directory, &mut tail, first, &bytes));
             sealing.note_last_file(&tail.path);
             if result.is_ok() {
                 // In this lane, so that the head matches the size that `written` measures.
                 head.send_replace((tail.chain.next_sequence - 1, tail.chain.head));
-                records.iter().zip(&receipts).for_each(|(record, receipt)| events::emit(record, &receipt.0));
+                frames
+                    .iter()
+                    .for_each(|(record, _)| events::emit(record, &receipts[(record.sequence - first) as usize].0));
             } else {
                 tail.chain = before;
             }
-            (tail, result.map(|()| receipts).map_err(|error| (error, records)))
+            (tail, result.map(|()| receipts))
         };
         self.work.begin();
         let (tail, result) = self.host.run(Lane::Audit, write).await;
         self.work.end();
 
         self.tail = Some(tail);
-        let receipts = result.map_err(|(error, records)| self.fail(&error, &records))?;
+        let receipts = result.map_err(|error| self.fail(&error, &numbered))?;
         metrics::gauge!(AUDIT_SEQUENCE).set(self.head.borrow().0 as f64);
         Ok(receipts)
     }
 
-    fn fail(&mut self, error: &io::Error, records: &[pb::AuditRecord]) -> AuditError {
+    fn fail(&mut self, error: &io::Error, numbered: &[AlertId]) -> AuditError {
         if error.kind() == io::ErrorKind::StorageFull {
-            self.attempts.undo(records);
+            self.attempts.undo(numbered);
             self.health.raise(Condition::AuditFull, FULL);
             return AuditError::Unwritable(FULL.into());
         }
@@ -177,14 +188,33 @@ impl Writer {
         self.failed.insert(error).clone()
     }
 
-    fn add_records(&mut self, content: Content, records: &mut Vec<pb::AuditRecord>) {
+    fn add(&mut self, content: Content, Frames { frames, records, numbered }: &mut Frames) {
         let name = &self.options.node_name;
+        let mut number = |search_id| {
+            numbered.push(search_id);
+            self.attempts.next(search_id)
+        };
+        *records += content.len();
         match content {
-            Content::Attempts(entries) => records.extend(entries.into_iter().map(|entry| pb::AuditRecord {
-                attempt: self.attempts.next(entry.search_id),
-                ..record_of(entry, name)
+            Content::Attempts(entries) => frames.extend(entries.into_iter().map(|entry| {
+                (pb::AuditRecord { attempt: number(entry.search_id), ..record_of(entry, name) }, Vec::new())
             })),
-            Content::Records(ready) => records.extend(ready),
+            Content::Group(group) => {
+                let AuditGroup { common, entries } = *group;
+                let pb::AuditRecord { at, node, caller, operation, revision, outcome, .. } = record_of(common, name);
+                let common = pb::AuditRecord { at, node, caller, operation, revision, outcome, ..Default::default() };
+                let (count, mut bytes) = (entries.len(), GROUP_FRAME_BYTES);
+                for (search_id, entry) in entries {
+                    if bytes >= GROUP_FRAME_BYTES {
+                        frames.push((common.clone(), Vec::with_capacity(count)));
+                        bytes = 0;
+                    }
+                    bytes += entry.encoded_len();
+                    let (_, entries) = frames.last_mut().expect("the first entry starts a frame");
+                    entries.push(GroupEntry { attempt: number(search_id), ..entry });
+                }
+            }
+            Content::Records(ready) => frames.extend(ready.into_iter().map(|record| (record, Vec::new()))),
         }
     }
 }

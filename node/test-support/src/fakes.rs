@@ -14,8 +14,8 @@ use alert_core::{
 };
 use alert_runtime::{
     backend::{
-        AdminBackend, AdminError, AuditBackend, AuditEntry, AuditError, AuditPage, AuditQuestion, AuditSink,
-        AuditVerdict, BoxFuture, Deadline, Receipt,
+        AdminBackend, AdminError, AuditBackend, AuditEntry, AuditError, AuditGroup, AuditPage, AuditQuestion,
+        AuditSink, AuditVerdict, BoxFuture, Deadline, Receipt,
     },
     seam::Clock,
 };
@@ -39,6 +39,8 @@ impl Clock for FakeClock {
 pub struct FakeAudit {
     pub entries: Mutex<Vec<AuditEntry>>,
     pub intents: Mutex<Vec<AuditEntry>>,
+    /// The size of each group that was handed over as one.
+    pub groups: Mutex<Vec<usize>>,
     pub broken: Mutex<bool>,
     /// The log breaks once it has so many records.
     pub capacity: Mutex<Option<usize>>,
@@ -68,6 +70,11 @@ impl FakeAudit {
 impl AuditSink for FakeAudit {
     fn record(&self, entry: AuditEntry) -> BoxFuture<'_, Result<Receipt, AuditError>> {
         Box::pin(self.sync(&self.entries, "receipt", entry))
+    }
+
+    fn record_group(&self, group: AuditGroup) -> BoxFuture<'_, Result<Vec<Receipt>, AuditError>> {
+        self.groups.lock().push(group.entries.len());
+        self.record_all(group.into_entries())
     }
 
     fn record_intent(&self, entry: AuditEntry) -> BoxFuture<'_, Result<Receipt, AuditError>> {

@@ -45,7 +45,7 @@ pub fn split(directory: &Path) {
     let bytes = fs::read(directory.join(file_name(1))).unwrap();
     let mut rest = &bytes[..];
     while let Ok(frame) = read_frame(rest) {
-        fs::write(directory.join(file_name(frame.record.sequence)), &rest[..frame.length]).unwrap();
+        fs::write(directory.join(file_name(frame.first().sequence)), &rest[..frame.length]).unwrap();
         rest = &rest[frame.length..];
     }
 }

@@ -103,7 +103,7 @@ async fn an_altered_a_rewritten_a_swapped_and_a_dropped_record_of_a_nodes_log_ar
     let log = Log::read(&desk);
     let number = log.question();
     let Log { file, records } = log;
-    let sequence = read_frame(&records[number]).unwrap().record.sequence;
+    let sequence = read_frame(&records[number]).unwrap().first().sequence;
     let mut altered = records.clone();
     altered[number][30] ^= 1;
     let mut sealed = records.clone();

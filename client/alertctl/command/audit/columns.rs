@@ -23,24 +23,36 @@ use parquet::{
 
 use self::Column::{Flag, Integer, Integers, Text, Texts, Time};
 
+/// One record, and the hash of its frame.
+pub struct Row {
+    record: pb::AuditRecord,
+    hash: [u8; 32],
+}
+
+impl Row {
+    pub fn all_of(Frame { records, hash, .. }: Frame) -> impl Iterator<Item = Self> {
+        records.into_iter().map(move |record| Self { record, hash })
+    }
+}
+
 enum Column {
-    Flag(fn(&Frame) -> bool),
-    Integer(fn(&Frame) -> u64),
-    Time(fn(&Frame) -> u64),
-    Text(fn(&Frame) -> String),
-    Integers(fn(&Frame) -> Vec<u64>),
-    Texts(fn(&Frame) -> Vec<String>),
+    Flag(fn(&Row) -> bool),
+    Integer(fn(&Row) -> u64),
+    Time(fn(&Row) -> u64),
+    Text(fn(&Row) -> String),
+    Integers(fn(&Row) -> Vec<u64>),
+    Texts(fn(&Row) -> Vec<String>),
 }
 
-fn caller(frame: &Frame, field: fn(&pb::AuditCaller) -> &str) -> String {
-    frame.record.caller.as_ref().map_or("", field).into()
+fn caller(row: &Row, field: fn(&pb::AuditCaller) -> &str) -> String {
+    row.record.caller.as_ref().map_or("", field).into()
 }
 
-fn context(frame: &Frame, field: fn(&pb::CallContext) -> &str) -> String {
-    frame.record.context.as_ref().map_or("", field).into()
+fn context(row: &Row, field: fn(&pb::CallContext) -> &str) -> String {
+    row.record.context.as_ref().map_or("", field).into()
 }
 
-fn receipt_of(Frame { record, hash, .. }: &Frame) -> String {
+fn receipt_of(Row { record, hash }: &Row) -> String {
     if record.attempts.is_empty() { receipt(&record.node, record.sequence, hash) } else { record.receipt.clone() }
 }
 
@@ -103,7 +115,7 @@ impl Column {
         }
     }
 
-    fn write(&self, rows: &[Frame], out: &mut SerializedColumnWriter<'_>) -> Result<usize> {
+    fn write(&self, rows: &[Row], out: &mut SerializedColumnWriter<'_>) -> Result<usize> {
         let (rows, bytes, signed) = (rows.iter(), |text: String| ByteArray::from(text.into_bytes()), u64::cast_signed);
         match self {
             Flag(of) => out.typed::<BoolType>().write_batch(&Vec::from_iter(rows.map(of)), None, None),
@@ -124,7 +136,7 @@ impl Column {
 }
 
 /// A Parquet file with these row groups.
-pub fn encode(groups: impl Iterator<Item = Vec<Frame>>) -> Result<Vec<u8>> {
+pub fn encode(groups: impl Iterator<Item = Vec<Row>>) -> Result<Vec<u8>> {
     let fields: String = COLUMNS.iter().map(|(name, column)| column.declare(name)).collect();
     let schema = Arc::new(parse_message_type(&format!("message audit {{ {fields} }}"))?);
     let properties = WriterProperties::builder().set_compression(Compression::ZSTD(ZstdLevel::default())).build();

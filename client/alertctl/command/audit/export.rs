@@ -122,16 +122,18 @@ impl Export {
             if blake3::hash(&bytes) != hash {
                 return Err(failed(format!("{} changed during the export", file.path.display())));
             }
+            let exported = at.last_sequence;
             for (day, (first, offsets)) in by_day(&bytes, &mut at, &mut is_closed) {
-                let decode = |offsets: &[usize]| {
-                    offsets.iter().map(|at| read_frame(&bytes[*at..]).expect("it was read before")).collect()
-                };
-                let parquet = columns::encode(offsets.chunks(ROW_GROUP_RECORDS).map(decode)).map_err(failed)?;
+                let frames = offsets.iter().map(|at| read_frame(&bytes[*at..]).expect("it was read before"));
+                let mut rows = frames.flat_map(columns::Row::all_of);
+                let next_group =
+                    || Some(Vec::from_iter(rows.by_ref().take(ROW_GROUP_RECORDS))).filter(|it| !it.is_empty());
+                let parquet = columns::encode(std::iter::from_fn(next_group)).map_err(failed)?;
                 store
                     .put(&format!("records/day={:.10}/{log}-{first:020}.parquet", iso_text(day * DAY_MS)), parquet)
                     .await?;
-                added += offsets.len() as u64;
             }
+            added += at.last_sequence - exported.max(at.first_sequence - 1).min(at.last_sequence);
             store.put(&name, serde_json::to_vec(&at).map_err(failed)?).await?;
         }
         for gap in &copy.marked {
@@ -161,7 +163,7 @@ fn verify(
     let (mut verifier, mut hashes) = (verifier.against(anchors), Vec::new());
     for (file, bytes) in files.iter().zip(copy.read_ahead(files.to_vec(), Source::read)) {
         let bytes = bytes?;
-        if read_frame(&bytes).is_ok_and(|frame| Some(frame.record.sequence) != file.first_sequence()) {
+        if read_frame(&bytes).is_ok_and(|frame| Some(frame.first().sequence) != file.first_sequence()) {
             return Err(failed(format!("{} was renamed", file.path.display())));
         }
         hashes.push(blake3::hash(&bytes));
@@ -188,16 +190,17 @@ fn verify(
     }
 }
 
-/// For each day, the first sequence and the offsets of the records after the checkpoint. Advances the checkpoint.
+/// For each day, the first sequence and the offsets of the frames after the checkpoint. Advances the checkpoint.
 fn by_day(bytes: &[u8], at: &mut Checkpoint, is_closed: &mut bool) -> BTreeMap<u64, (u64, Vec<usize>)> {
     let (mut days, mut offset) = (BTreeMap::new(), 0);
     while let Ok(frame) = read_frame(&bytes[offset..]) {
-        let sequence = frame.record.sequence;
+        let sequence = frame.first().sequence;
         if sequence > at.last_sequence {
-            days.entry(called_at_ms(&frame.record) / DAY_MS).or_insert((sequence, Vec::new())).1.push(offset);
-            (at.last_sequence, at.last_ms, at.head) = (sequence, field_ms(&frame.record.at).unwrap_or(0), frame.hash);
+            days.entry(called_at_ms(frame.first()) / DAY_MS).or_insert((sequence, Vec::new())).1.push(offset);
+            (at.last_sequence, at.last_ms, at.head) =
+                (frame.last_sequence(), field_ms(&frame.first().at).unwrap_or(0), frame.hash);
         }
-        *is_closed = frame.record.operation == alert_audit::CLOSE;
+        *is_closed = frame.first().operation == alert_audit::CLOSE;
         offset += frame.length;
     }
     days

@@ -134,9 +134,9 @@ fn fetch_file(source: Source, directory: &Path) -> Result<(u64, Vec<String>), Fa
 fn unbroken<'a>(bytes: &'a [u8], file: &LogFile) -> &'a [u8] {
     let (mut end, mut next) = (0, file.first_sequence());
     while let Ok(frame) = read_frame(&bytes[end..])
-        && Some(frame.record.sequence) == next
+        && Some(frame.first().sequence) == next
     {
-        (end, next) = (end + frame.length, frame.record.sequence.checked_add(1));
+        (end, next) = (end + frame.length, frame.last_sequence().checked_add(1));
     }
     &bytes[..end]
 }

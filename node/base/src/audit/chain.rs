@@ -3,7 +3,7 @@
 use prost::Message;
 use thiserror::Error;
 
-use super::RECORD_BYTES_MAX;
+use super::{GroupEntry, RECORD_BYTES_MAX, group};
 use crate::pb;
 
 const LENGTH_BYTES: usize = 4;
@@ -18,15 +18,27 @@ pub struct Chain {
     pub head: [u8; 32],
 }
 
-/// One record as it lies in a file.
+/// One frame of a file.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Frame {
-    /// The record.
-    pub record: pb::AuditRecord,
-    /// BLAKE3 of the record's bytes.
+    /// One record, or those of a group. Never empty.
+    pub records: Vec<pb::AuditRecord>,
+    /// BLAKE3 of the encoded record or group.
     pub hash: [u8; 32],
     /// Bytes of the whole frame.
     pub length: usize,
+}
+
+impl Frame {
+    /// Its first record.
+    pub fn first(&self) -> &pb::AuditRecord {
+        &self.records[0]
+    }
+
+    /// The sequence of its last record.
+    pub fn last_sequence(&self) -> u64 {
+        self.records[self.records.len() - 1].sequence
+    }
 }
 
 /// Why bytes are no frame.
@@ -56,22 +68,30 @@ impl Chain {
 
     /// Gives `record` its place in the chain and appends its frame to `out`.
     pub fn append(&mut self, record: &mut pb::AuditRecord, out: &mut Vec<u8>) {
-        record.sequence = self.next_sequence;
-        record.previous_hash = self.head.to_vec();
-        let length = record.encoded_len();
+        self.append_group(record, &[], out);
+    }
+
+    /// Appends one frame with a record for each entry, or with `common` alone if there is no entry.
+    pub fn append_group(&mut self, common: &mut pb::AuditRecord, entries: &[GroupEntry], out: &mut Vec<u8>) {
+        common.sequence = self.next_sequence;
+        common.previous_hash = self.head.to_vec();
+        let start = out.len() + LENGTH_BYTES;
+        out.resize(start, 0);
+        common.encode_raw(out);
+        group::encode(entries, out);
+        let length = out.len() - start;
         assert!(length <= RECORD_BYTES_MAX, "the audit record exceeds RECORD_BYTES_MAX and could not be read back");
-        out.extend_from_slice(&(length as u32).to_le_bytes());
-        record.encode_raw(out);
-        let hash = blake3::hash(&out[out.len() - length..]);
+        out[start - LENGTH_BYTES..start].copy_from_slice(&(length as u32).to_le_bytes());
+        let hash = blake3::hash(&out[start..]);
         out.extend_from_slice(&hash.as_bytes()[..SEAL_BYTES]);
-        self.next_sequence += 1;
+        self.next_sequence += entries.len().max(1) as u64;
         self.head = *hash.as_bytes();
     }
 
     /// Goes on past a frame that was read; false when it does not follow on this chain.
     pub fn follow(&mut self, frame: &Frame) -> bool {
-        let follows = frame.record.sequence == self.next_sequence && frame.record.previous_hash == self.head;
-        self.next_sequence = frame.record.sequence + 1;
+        let follows = frame.first().sequence == self.next_sequence && frame.first().previous_hash == self.head;
+        self.next_sequence = frame.last_sequence() + 1;
         self.head = frame.hash;
         follows
     }
@@ -92,6 +112,6 @@ pub fn read_frame(bytes: &[u8]) -> Result<Frame, FrameError> {
     if &hash.as_bytes()[..SEAL_BYTES] != seal {
         return Err(FrameError::Seal);
     }
-    let record = pb::AuditRecord::decode(record).map_err(|_| FrameError::Malformed)?;
-    Ok(Frame { record, hash: *hash.as_bytes(), length: LENGTH_BYTES + length + SEAL_BYTES })
+    let records = group::expand(record).ok_or(FrameError::Malformed)?;
+    Ok(Frame { records, hash: *hash.as_bytes(), length: LENGTH_BYTES + length + SEAL_BYTES })
 }

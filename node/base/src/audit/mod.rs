@@ -3,7 +3,8 @@
 //! A frame is `[length: u32 little endian][record: protobuf][checksum: first 16 bytes of BLAKE3(record)]`. The code
 //! calls the checksum the seal. Each record holds its sequence number and the full BLAKE3 hash of the previous record.
 //! The first record holds [`Chain::first_link`], which identifies the node that owns the log. Each file is named after
-//! the sequence number of its first record, and there are no gaps between files.
+//! the sequence number of its first record, and there are no gaps between files. One frame can hold the
+//! records of a group of searches: see [`GroupEntry`].
 //!
 //! A hash chain alone cannot reveal that its end was truncated. Chain heads anchored through Raft detect that.
 
@@ -11,6 +12,7 @@ mod attempts;
 mod chain;
 mod committed;
 mod filter;
+mod group;
 mod intent;
 mod verify;
 
@@ -18,6 +20,7 @@ pub use attempts::{Question, merge_attempts};
 pub use chain::{Chain, Frame, FrameError, read_frame};
 pub use committed::{called_at_ms, change_receipt, change_receipt_ms};
 pub use filter::{discloses, is_by};
+pub use group::{GroupEntry, record_count};
 pub use intent::{PROPOSED, Selection};
 use serde::{Deserialize, Serialize};
 pub use verify::{End, Fault, Report, Verifier};
@@ -52,9 +55,10 @@ pub fn file_name(first_sequence: u64) -> String {
 /// Bytes of the record's hash in a receipt.
 pub const RECEIPT_HASH_BYTES: usize = 4;
 
-/// The receipt of the record with this hash, at this position in the log of `node`.
+/// The receipt of the record whose frame has this hash, at this position in the log of `node`.
 pub fn receipt(node: &str, sequence: u64, hash: &[u8; 32]) -> String {
-    format!("{node}-{sequence}-{}", &blake3::Hash::from_bytes(*hash).to_hex()[..2 * RECEIPT_HASH_BYTES])
+    let start: [u8; RECEIPT_HASH_BYTES] = *hash.first_chunk().expect("a hash has 32 bytes");
+    format!("{node}-{sequence}-{:08x}", u32::from_be_bytes(start))
 }
 
 /// The sequence in a file's name; `None` for other files.

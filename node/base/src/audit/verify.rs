@@ -103,15 +103,15 @@ impl Verifier {
                 }
             };
             let expected = self.chain.next_sequence;
-            if self.started && self.report.records == 0 && frame.record.sequence < expected {
+            if self.started && self.report.records == 0 && frame.first().sequence < expected {
                 // Checked already, and bound by the hash that the rest goes on from.
                 offset += frame.length;
                 continue;
             }
-            let first_kept = !self.started && (expected == 0 || frame.record.sequence > 1);
+            let first_kept = !self.started && (expected == 0 || frame.first().sequence > 1);
             let follows = self.chain.follow(&frame);
             if !follows && !first_kept {
-                let found = frame.record.sequence;
+                let found = frame.first().sequence;
                 let what = match found.cmp(&expected) {
                     std::cmp::Ordering::Greater => format!("records {expected} to {} are missing", found - 1),
                     std::cmp::Ordering::Less => format!("found record {found} instead of {expected}: reordered"),
@@ -123,14 +123,14 @@ impl Verifier {
             }
             if !self.started {
                 // Records before the oldest file that is kept were retired, and their anchors with them.
-                self.anchors = self.anchors.split_off(&frame.record.sequence);
+                self.anchors = self.anchors.split_off(&frame.first().sequence);
             }
             self.started = true;
             self.meet_anchors(name, offset, &frame);
-            self.report.records += 1;
-            self.report.last_ms = field_ms(&frame.record.at).unwrap_or(0);
-            self.report.first.get_or_insert((frame.record.sequence, self.report.last_ms));
-            self.report.last_sequence = frame.record.sequence;
+            self.report.records += frame.records.len() as u64;
+            self.report.last_ms = field_ms(&frame.first().at).unwrap_or(0);
+            self.report.first.get_or_insert((frame.first().sequence, self.report.last_ms));
+            self.report.last_sequence = frame.last_sequence();
             self.report.head = frame.hash;
             offset += frame.length;
         }
@@ -142,9 +142,10 @@ impl Verifier {
     }
 
     fn meet_anchors(&mut self, file: &str, offset: usize, frame: &Frame) {
-        let sequence = frame.record.sequence;
-        for anchor in self.anchors.remove(&sequence).unwrap_or_default() {
-            if anchor.head == frame.hash {
+        let anchors = frame.records.iter().filter_map(|record| self.anchors.remove(&record.sequence));
+        for anchor in Vec::from_iter(anchors.flatten()) {
+            let sequence = anchor.sequence;
+            if sequence == frame.last_sequence() && anchor.head == frame.hash {
                 self.report.anchors_met += 1;
                 self.report.anchored_until_ms = self.report.anchored_until_ms.max(Some(anchor.at_ms));
             } else {
@@ -218,7 +219,7 @@ mod tests {
 
     fn anchor(frame: &[u8], at_ms: u64) -> Anchor {
         let frame = read_frame(frame).unwrap();
-        Anchor { sequence: frame.record.sequence, head: frame.hash, at_ms }
+        Anchor { sequence: frame.last_sequence(), head: frame.hash, at_ms }
     }
 
     #[test]
@@ -246,6 +247,20 @@ mod tests {
         // What was retired is not missed.
         assert!(check(&frames[2..].concat()).faults.is_empty());
         assert_eq!(check(&[]).faults.len(), 1, "an empty log of a node that had one");
+    }
+
+    #[test]
+    fn a_group_counts_as_its_records_and_only_its_end_can_be_anchored() {
+        let (mut chain, mut bytes) = (Chain::new("c", "lon-1"), Vec::new());
+        chain.append_group(&mut record("search"), &vec![Default::default(); 3], &mut bytes);
+        let end = anchor(&bytes, 1000);
+        chain.append(&mut record("get"), &mut bytes);
+        for (sequence, faults) in [(3, 0), (2, 1), (1, 1)] {
+            let mut verifier = Verifier::new("c", "lon-1").against([Anchor { sequence, ..end }]);
+            verifier.file("a", &bytes, End::Whole);
+            let report = verifier.finish();
+            assert_eq!((report.records, report.last_sequence, report.faults.len()), (4, 4, faults), "{sequence}");
+        }
     }
 
     #[test]

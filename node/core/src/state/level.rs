@@ -69,6 +69,8 @@ pub const AUDIT_REVIEW_LEVEL: u32 = 5;
 /// The feature version that introduced the register of decisions and the progress of syncs, and from which the read
 /// decides priority.
 pub const REGISTER_LEVEL: u32 = 6;
+/// The feature version from which a group of searches has one frame in the audit log.
+pub const AUDIT_GROUPS_LEVEL: u32 = 6;
 
 // No match here has a wildcard, so that a new command does not compile until it has a feature version.
 #[deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]

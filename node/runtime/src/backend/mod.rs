@@ -27,7 +27,7 @@ use thiserror::Error;
 use tokio::sync::watch;
 use tonic::{Code, Status};
 
-pub use self::record::{limit_request, record_of};
+pub use self::record::{AuditGroup, limit_request, record_of};
 
 /// When a call gives up. Virtual time under the simulator.
 pub type Deadline = tokio::time::Instant;
@@ -327,6 +327,11 @@ pub trait AuditSink: Send + Sync + 'static {
     /// Records several entries. Returns their receipts in order, when all are durable.
     fn record_all(&self, entries: Vec<AuditEntry>) -> BoxFuture<'_, Result<Vec<Receipt>, AuditError>> {
         Box::pin(futures::future::try_join_all(entries.into_iter().map(|entry| self.record(entry))))
+    }
+
+    /// [`Self::record_all`], in one frame. Release 0.5.0 cannot read that, so it needs feature version 6.
+    fn record_group(&self, group: AuditGroup) -> BoxFuture<'_, Result<Vec<Receipt>, AuditError>> {
+        self.record_all(group.into_entries())
     }
 
     /// Durably records that a write is about to be proposed. Needed only before feature version 3.

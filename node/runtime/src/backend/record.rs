@@ -1,8 +1,33 @@
 //! Makes the record of a call.
 
-use alert_core::{alert::time::from_ms, audit, pb};
+use alert_core::{
+    alert::{AlertId, time::from_ms},
+    audit::{self, GroupEntry},
+    pb,
+};
+use prost::Message;
 
 use super::AuditEntry;
+
+/// The searches of one caller that were answered from one state.
+#[derive(Debug, Clone)]
+pub struct AuditGroup {
+    /// What all have in common. The fields of a [`GroupEntry`] are ignored.
+    pub common: AuditEntry,
+    /// Each with its search id.
+    pub entries: Vec<(AlertId, GroupEntry)>,
+}
+
+impl AuditGroup {
+    /// One entry for each search.
+    pub fn into_entries(self) -> Vec<AuditEntry> {
+        let entry = |(search_id, GroupEntry { context, asked, disclosed, officer_verified_by, .. })| {
+            let context = pb::CallContext::decode(context.as_slice()).expect("this node encoded it");
+            AuditEntry { search_id, context, asked, disclosed, officer_verified_by, ..self.common.clone() }
+        };
+        self.entries.into_iter().map(entry).collect()
+    }
+}
 
 /// The record of a call that `node` took, without its attempt number and its place in a log.
 pub fn record_of(entry: AuditEntry, node: &str) -> pb::AuditRecord {
