@@ -57,10 +57,10 @@ static BY_CODE: LazyLock<HashMap<&'static str, PartyEntry>> = LazyLock::new(|| {
 /// Index keys and labels depend on its results, so they must not change. [`resolve`] also reads names.
 pub fn lookup(code: &str) -> Option<PartyEntry> {
     let trimmed = code.trim_matches([' ', '<']);
-    if let Some(found) = BY_CODE.get(trimmed) {
-        return Some(*found);
+    match trimmed.bytes().any(|byte| byte.is_ascii_lowercase()) {
+        true => BY_CODE.get(trimmed).or_else(|| BY_CODE.get(trimmed.to_ascii_uppercase().as_str())).copied(),
+        false => BY_CODE.get(trimmed).copied(),
     }
-    BY_CODE.get(trimmed.to_ascii_uppercase().as_str()).copied()
 }
 
 /// The canonical code of a party (`GBR`, `uk` -> `GB`; `D` -> `DE`; `GBO` stays), or `None` for no known party.

@@ -11,6 +11,11 @@ pub use number::{Number, craft_names, numbers};
 
 /// The letters and digits, in capitals.
 pub fn compact(text: &str) -> String {
+    if text.is_ascii() {
+        let mut compact = text.as_bytes().to_ascii_uppercase();
+        compact.retain(u8::is_ascii_alphanumeric);
+        return String::from_utf8(compact).expect("it is ASCII");
+    }
     text.chars().filter(|next| next.is_alphanumeric()).flat_map(char::to_uppercase).collect()
 }
 

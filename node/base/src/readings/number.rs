@@ -1,6 +1,6 @@
 //! The numbers within a text. Punctuation divides it into clauses, and words divide a clause into stretches of groups.
 
-use std::collections::HashSet;
+use std::mem;
 
 use super::compact;
 use crate::{party, pb};
@@ -30,10 +30,11 @@ pub fn numbers(text: &str) -> Vec<Number> {
     if text.chars().all(char::is_alphanumeric) {
         return Vec::new();
     }
-    let (clauses, mut found, mut short) = (clauses(text), Vec::new(), Vec::new());
+    let (clauses, mut all, mut found, mut short) = (clauses(text), Vec::new(), Vec::new(), Vec::new());
     for clause in &clauses {
-        let stretches = stretches(clause);
-        for stretch in stretches.iter().filter(|stretch| is_number(stretch)) {
+        let first = all.len();
+        all.extend(stretches(clause));
+        for stretch in all[first..].iter().filter(|stretch| is_number(stretch)) {
             let is_mixed = stretch.iter().any(|group| group.contains(char::is_alphabetic));
             match length(stretch) + usize::from(is_mixed) {
                 WHOLE_MIN.. => found.push(number(stretch, false)),
@@ -50,7 +51,6 @@ pub fn numbers(text: &str) -> Vec<Number> {
         );
     }
     // "Series 75, No. 9104826".
-    let all: Vec<_> = clauses.iter().flat_map(|clause| stretches(clause)).collect();
     for pair in all.windows(2) {
         if length(pair[0]) <= 4
             && length(pair[1]) >= 5
@@ -69,8 +69,8 @@ pub fn numbers(text: &str) -> Vec<Number> {
         found.extend(clauses.iter().flat_map(|clause| marks(clause)));
     }
     found.sort_by_key(|number| number.is_cut);
-    let mut seen = HashSet::from([compact(text)]);
-    found.retain(|number| seen.insert(compact(&number.text)));
+    let (whole, mut seen) = (compact(text), foldhash::HashSet::default());
+    found.retain(|number| Some(compact(&number.text)).filter(|it| *it != whole).is_some_and(|it| seen.insert(it)));
     found
 }
 
@@ -114,6 +114,9 @@ fn is_date(groups: &[&str]) -> bool {
 
 /// A slash or a comma without a space may be part of a number, as in 2003/0062845E.
 fn clauses(text: &str) -> Vec<Vec<&str>> {
+    if text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b' ') {
+        return Vec::from_iter(Some(groups(text)).filter(|clause| !clause.is_empty()));
+    }
     let mut parts: Vec<_> = text.split([';', '|', '(', ')', '[', ']', ':', '&', '+', '#', '\n']).collect();
     for mark in [", ", "/ ", " /", " - "] {
         parts = parts.into_iter().flat_map(|part| part.split(mark)).collect();
@@ -125,12 +128,14 @@ fn clauses(text: &str) -> Vec<Vec<&str>> {
     parts.into_iter().flat_map(divided).filter(|clause| !clause.is_empty()).collect()
 }
 
-fn stretches<'c, 't>(clause: &'c [&'t str]) -> Vec<&'c [&'t str]> {
+fn stretches<'c, 't>(clause: &'c [&'t str]) -> impl Iterator<Item = &'c [&'t str]> {
     let is_word = |at: usize| {
+        if has_digit(&clause[at..=at]) {
+            return false;
+        }
         let (key, end) = (compact(clause[at]), clause.len().min(at + 1 + GROUPS_MAX));
         let (before, after) = (&clause[at.saturating_sub(GROUPS_MAX)..at], &clause[at + 1..end]);
         match &*key {
-            _ if has_digit(&[&key]) => false,
             "NO" | "NR" | "Nº" => length(after) >= 5,
             "AND" | "OR" => stands_alone(before) && stands_alone(after),
             // The owner code of a container.
@@ -138,12 +143,8 @@ fn stretches<'c, 't>(clause: &'c [&'t str]) -> Vec<&'c [&'t str]> {
             _ => length(&[&key]) > SERIES_LETTERS_MAX,
         }
     };
-    let (mut found, mut start) = (Vec::new(), 0);
-    for end in (0..clause.len()).filter(|at| is_word(*at)).chain([clause.len()]) {
-        found.extend((start < end).then(|| &clause[start..end]));
-        start = end + 1;
-    }
-    found
+    let (ends, mut start) = ((0..clause.len()).filter(move |at| is_word(*at)).chain([clause.len()]), 0);
+    ends.map(move |end| &clause[mem::replace(&mut start, end + 1)..end]).filter(|stretch| !stretch.is_empty())
 }
 
 /// The numbers in a stretch that has several, or one beside a series, a country, a date or a check digit.

@@ -120,7 +120,7 @@ impl IndexKeys {
     ) {
         let head = Head { normaliser: self.normaliser, partition };
         for number in &self.numbers {
-            emit(Family::Number, key::with_tail(head.number(number.hash), tail), number.signature(label).encode());
+            emit(Family::Number, key::with_tail(&head.number(number.hash), tail), number.signature(label).encode());
         }
         if !self.names.is_empty() {
             // The fields of a `NameEntry`.

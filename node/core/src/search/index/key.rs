@@ -41,26 +41,23 @@ pub struct Head {
 }
 
 impl Head {
-    fn start(self, capacity: usize) -> Vec<u8> {
-        let mut key = Vec::with_capacity(HEAD_BYTES + capacity);
+    fn bytes(self) -> [u8; HEAD_BYTES] {
         // Sixteen bits hold more versions than a store will ever see.
-        key.extend_from_slice(&(self.normaliser as u16).to_be_bytes());
-        key.push(self.partition as u8);
-        key
+        let [high, low] = (self.normaliser as u16).to_be_bytes();
+        [high, low, self.partition as u8]
     }
 
     /// The list of a number: [`Family::Number`].
-    pub fn number(self, hash: [u8; 8]) -> Vec<u8> {
-        let mut key = self.start(8 + TAIL_BYTES);
-        key.extend_from_slice(&hash);
+    pub fn number(self, hash: [u8; 8]) -> [u8; HEAD_BYTES + 8] {
+        let mut key = [0; HEAD_BYTES + 8];
+        key[..HEAD_BYTES].copy_from_slice(&self.bytes());
+        key[HEAD_BYTES..].copy_from_slice(&hash);
         key
     }
 
     /// The key of an alert in [`Family::Names`].
     pub fn names(self, id: AlertId) -> Vec<u8> {
-        let mut key = self.start(id.as_bytes().len());
-        key.extend_from_slice(id.as_bytes());
-        key
+        [&self.bytes()[..], id.as_bytes()].concat()
     }
 
     /// The parts of a key that [`Self::names`] made.
@@ -84,11 +81,8 @@ pub fn first_of_version(version: u32) -> Option<Vec<u8>> {
 }
 
 /// Closes a key: priority (lowest number first), newest first, id.
-pub fn with_tail(mut key: Vec<u8>, tail: Tail) -> Vec<u8> {
-    key.push(tail.priority);
-    key.extend_from_slice(&(!tail.created_at_ms).to_be_bytes());
-    key.extend_from_slice(tail.id.as_bytes());
-    key
+pub fn with_tail(prefix: &[u8], tail: Tail) -> Vec<u8> {
+    [prefix, &[tail.priority], &(!tail.created_at_ms).to_be_bytes(), tail.id.as_bytes()].concat()
 }
 
 /// What every posting ends in. Sorts as postings do: what an officer should see first comes first.
@@ -134,10 +128,9 @@ pub enum NumberKey {
 pub fn number_hash(what: NumberKey, number: &str) -> [u8; 8] {
     let mut bytes = SmallVec::<[u8; 64]>::new();
     bytes.push(what as u8);
-    let mut utf8 = [0; 4];
-    for character in number.chars().map(number::fold_char) {
-        character.encode_utf8(&mut utf8).bytes().for_each(|byte| bytes.push(byte));
-    }
+    bytes.extend_from_slice(number.as_bytes());
+    // Only ASCII letters are folded, so the other bytes stay as they are.
+    bytes[1..].iter_mut().for_each(|byte| *byte = number::fold_char(char::from(*byte)) as u8);
     first_eight(&blake3::hash(&bytes))
 }
 
@@ -156,7 +149,7 @@ mod tests {
     #[test]
     fn the_layout_on_disk_does_not_change() {
         let tail = Tail { priority: 2, created_at_ms: 1, id: AlertId::from_bytes([7; 16]) };
-        let key = with_tail(Vec::new(), tail);
+        let key = with_tail(&[], tail);
         assert_eq!(key[..9], [2, 255, 255, 255, 255, 255, 255, 255, 254]);
         assert_eq!((Tail::of_key(&key), Tail::of_key(&key[1..])), (Some(tail), None));
         assert_eq!(HEAD.names(tail.id)[..4], [0, 1, b'o', 7]);
@@ -167,7 +160,7 @@ mod tests {
     #[test]
     fn urgent_and_newer_postings_come_first() {
         let tail = |priority, created_at_ms| Tail { priority, created_at_ms, id: AlertId::from_bytes([0; 16]) };
-        let keys: Vec<_> = [tail(0, 5), tail(1, 9), tail(1, 3)].map(|tail| with_tail(Vec::new(), tail)).to_vec();
+        let keys: Vec<_> = [tail(0, 5), tail(1, 9), tail(1, 3)].map(|tail| with_tail(&[], tail)).to_vec();
         assert!(keys.is_sorted());
     }
 }

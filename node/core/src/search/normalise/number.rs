@@ -1,6 +1,7 @@
 //! Numbers of documents, vehicles and other objects: canonical form, look-alike characters, and the distance between
 //! two numbers.
 
+use alert_base::readings;
 use unicode_normalization::{UnicodeNormalization, char::is_combining_mark};
 
 use super::scripts;
@@ -121,8 +122,7 @@ impl NumberKind {
 pub fn plain(text: &str) -> String {
     // Nearly all are plain already, and each search and each record has some.
     if text.is_ascii() {
-        let mut plain = text.to_ascii_uppercase();
-        plain.retain(|character| character.is_ascii_alphanumeric());
+        let mut plain = readings::compact(text);
         plain.truncate(NUMBER_CHARS_MAX);
         return plain;
     }
@@ -143,7 +143,7 @@ pub fn plain(text: &str) -> String {
 pub fn refine(kind: NumberKind, number: String) -> String {
     match kind {
         // A vehicle identification number has no I, O or Q (ISO 3779): they are misread digits.
-        NumberKind::Vin if number.chars().count() == VIN_CHARS => number
+        NumberKind::Vin if number.contains(['I', 'O', 'Q']) && number.chars().count() == VIN_CHARS => number
             .chars()
             .map(|character| match character {
                 'I' => '1',
@@ -182,8 +182,8 @@ fn has_shape(number: &str, shape: &str) -> bool {
 
 /// The rightmost eight characters of a longer chassis number.
 pub fn vin_tail(number: &str) -> Option<String> {
-    let characters: Vec<char> = number.chars().collect();
-    (characters.len() > VIN_TAIL_CHARS).then(|| characters[characters.len() - VIN_TAIL_CHARS..].iter().collect())
+    let (start, _) = number.char_indices().nth_back(VIN_TAIL_CHARS - 1)?;
+    (start > 0).then(|| number[start..].to_owned())
 }
 
 /// Look-alikes folded: {0 O D Q} {1 I} {2 Z} {5 S} {8 B} {6 G}.

@@ -27,10 +27,11 @@ pub fn of(text: &str, normaliser: Normaliser) -> Vec<Part> {
     let part = |it: readings::Number| Part { number: normaliser.plain(&it.text), is_cut: it.is_cut };
     let mut parts = Vec::from_iter(readings::numbers(text).into_iter().map(part));
     if text.len() > MRZ_CHARS || text.len() == MRZ_CHARS && text.ends_with(char::is_alphabetic) {
-        let whole = parts.iter().filter(|part| !part.is_cut).map(|part| part.number.clone());
-        for number in Vec::from_iter(whole.chain([normaliser.plain(text)])).iter().flat_map(|it| unattached(it)) {
+        let plain = normaliser.plain(text);
+        let whole = parts.iter().filter(|part| !part.is_cut).map(|part| &part.number).chain([&plain]);
+        for number in Vec::from_iter(whole.flat_map(|it| unattached(it)).map(str::to_owned)) {
             if parts.iter().all(|part| part.number != number) {
-                parts.push(Part { number: number.to_owned(), is_cut: true });
+                parts.push(Part { number, is_cut: true });
             }
         }
     }

@@ -51,6 +51,7 @@ impl Parser {
             _ => Gap::unless_found(doubt.advice()),
         }));
         let parts = Vec::from_iter(parts.into_iter().take(PARTS_MAX).map(|part| whole.for_part(part)));
+        self.parsed.numbers.reserve_exact(1 + parts.len());
         self.parsed.numbers.push(whole);
         self.parsed.numbers.extend(parts);
     }
