@@ -22,7 +22,8 @@ pub const WRITE_ATTEMPT: Duration = Duration::from_millis(2000);
 /// After a leader change, how long a write in flight waits for the old leader before it is retried on the new one.
 pub const LEADER_MOVED_GRACE: Duration = Duration::from_millis(200);
 /// Retry budget, as a share of the calls made. It covers retries of calls that a node may have worked on. A retry
-/// beyond the budget waits, at most until its deadline. A retry after a node's internal error is exempt.
+/// beyond the budget waits, at most until its deadline. A read is exempt when it leaves a node after an internal error,
+/// or for the first time after a broken connection.
 pub const RETRIES_PER_CALL: f64 = 0.2;
 /// Retries per second that are always allowed, for clients that make few calls.
 pub const RETRIES_PER_SECOND: f64 = 10.0;

@@ -1,6 +1,6 @@
 //! One attempt of a call on one node.
 
-use std::{sync::Arc, time::Duration};
+use std::{future::poll_fn, sync::Arc, task::Poll, time::Duration};
 
 use futures::{FutureExt, future::BoxFuture};
 use metrics::counter;
@@ -51,7 +51,11 @@ pub(super) struct Done {
 
 /// Until when an attempt may take, and what ends it sooner.
 pub(super) struct Terms {
+    pub began: Instant,
+    /// No later than the deadline.
     pub until: Instant,
+    /// The call polls the attempt at this time in any case, so it needs no timer of its own before.
+    pub polled_at: Option<Instant>,
     pub deadline: Instant,
     /// The caller named this node: nothing but time ends the attempt.
     pub is_bound: bool,
@@ -72,24 +76,27 @@ pub(super) async fn attempt(
 ) -> Done {
     let shape = request.shape();
     counter!(metric::ATTEMPTS, "method" => shape.method, "cause" => cause.name()).increment(1);
-    let began = Instant::now();
+    let began = terms.began;
     let timed = matches!(shape.kind, Kind::Read) && !terms.is_bound;
     let under_way = node.begin().timed(terms.expected.filter(|_| timed));
     let connection = if shape.is_large { node.bulk_connection() } else { node.connection() };
     let mut response = send(connection, request, terms.deadline, terms.headers.clone(), terms.needs_metadata).boxed();
     let time = terms.until.saturating_duration_since(began);
     let overdue = async {
+        if let Some(at) = terms.polled_at.filter(|_| shape.path.is_some()) {
+            poll_fn(|_| if Instant::now() < at { Poll::Pending } else { Poll::Ready(()) }).await;
+        }
         match shape.path {
             Some(_) => sleep_until(terms.until).await,
             // A second copy of a large response would only slow the first one down.
-            None => node.received.stalled(time + limits::ATTEMPT_GRACE).await,
+            None => drop(timeout_at(terms.deadline, node.received.stalled(time + limits::ATTEMPT_GRACE)).await),
         }
     };
     let mut late = None;
     let result = tokio::select! {
         biased;
         result = &mut response => result,
-        _ = timeout_at(terms.deadline, overdue) => {
+        () = overdue => {
             late = Some(response);
             Err(Error::attempt_timeout(time))
         }

@@ -1,6 +1,6 @@
 //! Token buckets that limit retries and hedges to a share of the calls made, plus a small fixed rate for quiet clients.
-//! Two kinds of retry are exempt: a write that moves to a new leader, and a read that leaves a node after an internal
-//! error.
+//! Exempt are a write that moves to a new leader, a read that leaves a node after an internal error, and the first
+//! retry of a read whose connection broke.
 
 use parking_lot::Mutex;
 use tokio::time::Instant;

@@ -6,11 +6,11 @@
 //! cannot have taken effect. A timeout starts another attempt, but the late response still counts. All calls of a client
 //! share the retry and hedge budgets.
 
-use std::{future::Future, ops::ControlFlow, pin::Pin, sync::Arc, time::Duration};
+use std::{future::poll_fn, ops::ControlFlow, sync::Arc, task::Poll, time::Duration};
 
 use alert_base::mutants::Mutant;
 use alert_proto::v1 as pb;
-use futures::{StreamExt, stream::FuturesUnordered};
+use futures::{FutureExt, future::BoxFuture};
 use metrics::counter;
 use tokio::time::{Instant, sleep_until};
 use tracing::{Span, debug};
@@ -118,7 +118,19 @@ struct Attempts<'a> {
     expected: Option<Expected>,
 }
 
-type Running<'a> = FuturesUnordered<Pin<Box<dyn Future<Output = Done> + Send + 'a>>>;
+/// Removes the next future that ends. It polls all of them, which is cheapest for the one or two that a call has.
+async fn next_of<T>(futures: &mut Vec<BoxFuture<'_, T>>) -> T {
+    poll_fn(|context| {
+        for at in 0..futures.len() {
+            if let Poll::Ready(output) = futures[at].poll_unpin(context) {
+                drop(futures.remove(at));
+                return Poll::Ready(output);
+            }
+        }
+        Poll::Pending
+    })
+    .await
+}
 
 /// What to do after a failed attempt.
 enum Next {
@@ -185,16 +197,15 @@ impl<'a> Attempts<'a> {
     /// Keeps an answer that another node may better in `doubtful`, and asks that other node.
     async fn all(&mut self, request: Arc<dyn AnyCall>, doubtful: &mut Option<AnyAnswer>) -> Result<AnyAnswer, Error> {
         let shape = request.shape();
-        let mut running: Running<'a> = FuturesUnordered::new();
-        let mut next = Some(Launch { at: Instant::now(), cause: Cause::First, costs_budget: false });
-        let mut hedge_at = None;
+        let (mut running, mut late) = (Vec::new(), Vec::new());
         let called_at = self.deadline - self.manner.limit;
+        let mut next = Some(Launch { at: called_at, cause: Cause::First, costs_budget: false });
+        let mut hedge_at = None;
         let mut older_at = self.manner.older_after.filter(|_| self.manner.only_node.is_none()).map(|it| called_at + it);
-        let mut late = FuturesUnordered::new();
         loop {
             // At once means now: a timer that is due already still rings at the next full millisecond.
-            if let Some(launch) = next.take_if(|launch| launch.at <= Instant::now()) {
-                let now = Instant::now();
+            let now = Instant::now();
+            if let Some(launch) = next.take_if(|launch| launch.at <= now) {
                 if now >= self.deadline {
                     return Err(self.out_of_time());
                 }
@@ -212,41 +223,40 @@ impl<'a> Attempts<'a> {
                 if self.count > 0 && shape.kind == Kind::Write && Mutant::RetryWithoutRequestId.is_planted() {
                     sent = with_other_request_id(&*request, self.count);
                 }
-                running.push(self.start(node, sent, launch.cause, now));
-                hedge_at = self.hedge_at(now);
+                hedge_at = self.hedge_at(&node, now);
+                running.push(self.start(node, sent, launch.cause, now, hedge_at));
             }
+            let wake_at = [next.map(|launch| launch.at), older_at, hedge_at].into_iter().flatten().min();
             tokio::select! {
                 biased;
-                Some(result) = late.next(), if !late.is_empty() => {
+                result = next_of(&mut late) => {
                     if let Ok(answer) = result && is_final(self.routing, shape, &answer) {
                         return Ok(answer);
                     }
                 }
-                Some(mut done) = running.next(), if !running.is_empty() => {
+                mut done = next_of(&mut running) => {
                     late.extend(done.late.take());
                     match self.conclude(shape, done, running.is_empty(), doubtful) {
                         ControlFlow::Break(result) => return result,
                         ControlFlow::Continue(launch) => next = launch,
                     }
                 }
-                () = sleep_until(next.map_or(self.deadline, |launch| launch.at)), if next.is_some() => {}
-                () = sleep_until(older_at.unwrap_or(self.deadline)), if older_at.is_some() => {
-                    if let Some(answer) = doubtful.take() {
-                        return Ok(answer);
-                    }
-                    // It looks again, because the only node within reach may be restarting.
-                    (older_at, self.manner.takes_first_answer) = (Some(Instant::now() + limits::OLDER_POLL), true);
-                    if let Some(node) = self.routing.pick_stale(&self.awaited) {
-                        running.push(self.start(node, request.clone(), Cause::Retry, Instant::now()));
-                    }
-                }
-                () = sleep_until(hedge_at.unwrap_or(self.deadline)), if hedge_at.is_some() => {
-                    hedge_at = None;
-                    if running.len() == 1
+                () = sleep_until(wake_at.unwrap_or(self.deadline)), if wake_at.is_some() => {
+                    if older_at == wake_at {
+                        if let Some(answer) = doubtful.take() {
+                            return Ok(answer);
+                        }
+                        // It looks again, because the only node within reach may be restarting.
+                        (older_at, self.manner.takes_first_answer) = (Some(Instant::now() + limits::OLDER_POLL), true);
+                        if let Some(node) = self.routing.pick_stale(&self.awaited) {
+                            running.push(self.start(node, request.clone(), Cause::Retry, Instant::now(), None));
+                        }
+                    } else if hedge_at.take_if(|at| Some(*at) == wake_at).is_some()
+                        && running.len() == 1
                         && let Some(node) = self.routing.pick_another(&self.tried)
                         && self.budgets.hedges.take()
                     {
-                        running.push(self.start(node, request.clone(), Cause::Hedge, Instant::now()));
+                        running.push(self.start(node, request.clone(), Cause::Hedge, Instant::now(), None));
                     }
                 }
             }
@@ -299,6 +309,9 @@ impl<'a> Attempts<'a> {
         // What is not retryable goes on only at a node that was not asked yet, after a fault of the one that was. Were that to
         // count, one broken node would spend the retries of all calls.
         let costs_budget = error.retryable && error.may_have_cost_work() && cause != Cause::Hint;
+        // Refusals can empty the budget. A read whose node is lost still moves once, because that node does no more for it.
+        let is_node_lost = error.is_loss() && error.grpc != tonic::Code::DeadlineExceeded;
+        let costs_budget = costs_budget && !(shape.kind == Kind::Read && is_node_lost && self.last.is_none());
         self.last = Some(error);
         if !was_alone {
             return ControlFlow::Continue(None);
@@ -344,7 +357,8 @@ impl<'a> Attempts<'a> {
         request: Arc<dyn AnyCall>,
         cause: Cause,
         now: Instant,
-    ) -> Pin<Box<dyn Future<Output = Done> + Send + 'a>> {
+        polled_at: Option<Instant>,
+    ) -> BoxFuture<'a, Done> {
         let shape = request.shape();
         self.count += 1;
         self.tried.push(node.clone());
@@ -368,7 +382,9 @@ impl<'a> Attempts<'a> {
         let is_bound = self.manner.only_node.is_some();
         let until = if is_bound { self.deadline } else { self.deadline.min(now + pause(first, limit, self.count - 1)) };
         let terms = Terms {
+            began: now,
             until,
+            polled_at: polled_at.filter(|at| *at <= until),
             deadline: self.deadline,
             is_bound,
             expected: self.expected,
@@ -378,12 +394,11 @@ impl<'a> Attempts<'a> {
         Box::pin(attempt(self.routing, node, request, cause, terms))
     }
 
-    fn hedge_at(&self, now: Instant) -> Option<Instant> {
+    fn hedge_at(&self, node: &Node, now: Instant) -> Option<Instant> {
         if !self.manner.may_hedge || self.manner.only_node.is_some() {
             return None;
         }
-        let distance = self.asked.as_ref().map(|node| node.distance()).unwrap_or_default();
-        Some(now + distance + self.expected.map_or(limits::HEDGE_AFTER_UNKNOWN, |expected| expected.hedge_after))
+        Some(now + node.distance() + self.expected.map_or(limits::HEDGE_AFTER_UNKNOWN, |expected| expected.hedge_after))
     }
 
     fn note(&self, mut error: Error, node: &Node, kind: Kind) -> Error {

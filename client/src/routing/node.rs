@@ -269,8 +269,9 @@ impl Node {
     pub fn begin(self: &Arc<Self>) -> UnderWay {
         let ahead = self.work_in_flight();
         self.under_way.fetch_add(1, Ordering::Relaxed);
-        self.state.lock().asked_at = Some(Instant::now());
-        UnderWay { node: self.clone(), began: Instant::now(), ahead, answered: false, expected: None }
+        let began = Instant::now();
+        self.state.lock().asked_at = Some(began);
+        UnderWay { node: self.clone(), began, ahead, answered: false, expected: None }
     }
 
     /// Counts a query of a batch until the guard goes.

@@ -564,6 +564,19 @@ async fn a_caller_in_a_hurry_puts_no_node_out_of_favour() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn reads_leave_a_broken_connection_at_once_however_empty_the_retry_budget_is() {
+    let cluster = FakeCluster::in_memory(3);
+    let client = cluster.builder().data_centre("dc-2").build().unwrap();
+    let get = one_alert(&client).await;
+    cluster.state().calls.clear();
+    let (reads, began) = (6 * limits::RETRIES_SAVED_MAX as usize, Instant::now());
+    cluster.behave(2, |node| node.errors = (0..reads).map(|_| tonic::Status::unavailable("reset")).collect());
+    futures::future::try_join_all((0..reads).map(|_| client.get(get.clone()))).await.unwrap();
+    assert!(calls_by_node(&cluster)[&2] as f64 > limits::RETRIES_SAVED_MAX);
+    assert!(began.elapsed() < limits::RETRY_BUDGET_POLL / 2, "some waited for the budget: {:?}", began.elapsed());
+}
+
+#[tokio::test(start_paused = true)]
 async fn every_read_that_sat_out_a_time_without_a_quorum_is_answered() {
     let cluster = FakeCluster::in_memory(3);
     let (client, get) = practised(&cluster, Duration::from_millis(5)).await;

@@ -126,7 +126,8 @@ async fn greeted(mut stream: TcpStream) -> io::Result<TcpStream> {
 fn router(id: u64, state: Arc<Mutex<State>>) -> tonic::transport::server::Router {
     let service = Service { id, state };
     let router = Server::builder()
-        .max_concurrent_streams(CALLS_PER_CONNECTION)
+        // As a node, it allows one more for the multiplexed stream.
+        .max_concurrent_streams(CALLS_PER_CONNECTION + 1)
         .add_service(AlertServiceServer::new(service.clone()))
         .add_service(SearchServiceServer::new(service.clone()))
         .add_service(MultiplexServiceServer::new(service.clone()))
