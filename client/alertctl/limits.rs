@@ -30,6 +30,8 @@ pub const IMPORT_RECORD_BYTES: usize = 4 * KIB;
 pub const IMPORT_ENTRY_BYTES: usize = KIB;
 /// Alerts that are queued for the cluster.
 pub const IMPORT_READ_AHEAD: usize = 1024;
+/// Concurrent previews of `import --check`, so that the node works while the next is read and sent.
+pub const CHECK_BATCHES_IN_FLIGHT: usize = 3;
 /// Concurrent validation calls of `import --check`.
 pub const CHECK_CALLS_IN_FLIGHT: usize = 32;
 /// Concurrent calls of `sync` that renew, cancel or revive an alert.

@@ -2,12 +2,11 @@
 //! base64 bytes.
 
 use alert_proto::{
-    json::{CONTRACT, Cause, Invalid, Values, transcode},
+    json::{CONTRACT, Cause, Defaults, Invalid, Values, Writer, transcode},
     v1 as pb,
 };
 use prost::Message;
-use prost_reflect::{DynamicMessage, MessageDescriptor, SerializeOptions};
-use serde::Serialize;
+use prost_reflect::MessageDescriptor;
 use thiserror::Error;
 
 /// The text is not a valid message of the requested type.
@@ -156,27 +155,25 @@ pub fn from_str_within<M: JsonMessage>(text: &str, entries_left: &mut usize) -> 
     })
 }
 
-fn dynamic<M: JsonMessage>(message: &M) -> DynamicMessage {
-    let mut dynamic = DynamicMessage::new(descriptor::<M>());
-    dynamic.transcode_from(message).expect("a message decodes by its own descriptor");
-    dynamic
+fn writer<M: JsonMessage>() -> &'static Writer {
+    Writer::of(M::NAME).expect("every message named here is one of the contracts")
 }
+
+const WELL_FORMED: &str = "a message matches its own descriptor";
 
 /// Serialises the message on one line, omitting fields with default values.
 pub fn to_string<M: JsonMessage>(message: &M) -> String {
-    serde_json::to_string(&dynamic(message)).expect("strings as keys, and no writer that can fail")
+    serde_json::to_string(&writer::<M>().json(&message.encode_to_vec(), Defaults::Omitted)).expect(WELL_FORMED)
 }
 
 /// Converts the message to a JSON value, for embedding in a larger one.
 pub fn to_value<M: JsonMessage>(message: &M) -> serde_json::Value {
-    dynamic(message)
-        .serialize_with_options(serde_json::value::Serializer, &SerializeOptions::new())
-        .expect("strings as keys, and no writer that can fail")
+    serde_json::to_value(writer::<M>().json(&message.encode_to_vec(), Defaults::Omitted)).expect(WELL_FORMED)
 }
 
 /// Serialises the message as indented JSON.
 pub fn to_string_pretty<M: JsonMessage>(message: &M) -> String {
-    serde_json::to_string_pretty(&Pretty(dynamic(message))).expect("strings as keys, and no writer that can fail")
+    serde_json::to_string_pretty(&writer::<M>().json(&message.encode_to_vec(), Defaults::Omitted)).expect(WELL_FORMED)
 }
 
 /// Returns the request stored in an audit record, as JSON. `None` if the record holds only a hash, or if this build
@@ -186,17 +183,13 @@ pub fn asked(record: &pb::AuditRecord) -> Option<serde_json::Value> {
         return None;
     }
     let name = alert_base::operations::audited_request(record)?;
-    let request = CONTRACT.get_message_by_name(&format!("alertstore.v1.{name}"))?;
-    let message = DynamicMessage::decode(request, record.asked.as_slice()).ok()?;
-    serde_json::to_value(&message).ok()
+    serde_json::to_value(Writer::of(name)?.json(&record.asked, Defaults::Omitted)).ok()
 }
-
-#[derive(Serialize)]
-#[serde(transparent)]
-struct Pretty(DynamicMessage);
 
 #[cfg(test)]
 mod tests {
+    use prost_reflect::DynamicMessage;
+
     use super::*;
 
     #[test]

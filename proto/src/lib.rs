@@ -28,7 +28,7 @@ pub use node_names::NodeNames;
 pub use notes::Note;
 pub use older::OlderData;
 pub use trace::TraceContext;
-pub use verdict::encode;
+pub use verdict::{encode, fill_verdicts};
 
 /// Package `alertstore.v1`: messages, clients and servers. The documentation of each item is copied from the `.proto`
 /// files.

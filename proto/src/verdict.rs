@@ -12,8 +12,9 @@ pub fn encode<M: Message + 'static>(mut message: M) -> Vec<u8> {
     message.encode_to_vec()
 }
 
-/// Does nothing to a message without search results.
-pub(crate) fn fill_verdicts<M: 'static>(message: &mut M) {
+/// Sets the verdicts that [`encode`] sets. Does nothing to a message without search results.
+#[doc(hidden)]
+pub fn fill_verdicts<M: 'static>(message: &mut M) {
     let (message, fields) = (message as &mut dyn Any, |it: Findings| (it.verdict().into(), it.reasons));
     if let Some(response) = message.downcast_mut::<pb::SearchResponse>() {
         (response.verdict, response.reasons) = fields(Findings::of(&response.sources, response.answer.as_ref()));

@@ -23,8 +23,25 @@ const BUSY_TIMEOUT: Duration = Duration::from_secs(5);
 /// The same for a reader that has outlasted [`BUSY_TIMEOUT`].
 const RETRY_TIMEOUT: Duration = Duration::from_millis(100);
 
+/// Rows that are written together, because compiling a statement costs as much as running it.
+const ROWS_PER_WRITE: usize = 256;
+
+const DELETE: &str = "DELETE FROM stored_alerts WHERE id = ?1";
+
+/// A row of `stored_alerts`.
+struct Row {
+    id: String,
+    version: i64,
+    state: String,
+    category: String,
+    subject: String,
+    record: String,
+}
+
 pub struct Database {
     connection: Connection,
+    /// Put in the open transaction, and not yet written.
+    rows: Vec<Row>,
     path: PathBuf,
     page_bytes: i64,
     /// The file or its journal may still hold alerts that were deleted or replaced.
@@ -73,8 +90,15 @@ impl Database {
              PRAGMA temp_store = MEMORY",
         )?;
         let page_bytes = connection.query_row("PRAGMA page_size", [], |row| row.get(0))?;
-        let mut database =
-            Self { connection, path: path.to_owned(), page_bytes, has_traces: true, is_blocked: false, _lock: lock };
+        let mut database = Self {
+            connection,
+            rows: Vec::new(),
+            path: path.to_owned(),
+            page_bytes,
+            has_traces: true,
+            is_blocked: false,
+            _lock: lock,
+        };
         if is_new {
             let transaction = database.connection.transaction()?;
             transaction.execute_batch(include_str!("schema.sql"))?;
@@ -95,6 +119,20 @@ impl Database {
     /// Sets the age at which the view `status` says "stale".
     pub fn set_max_age(&self, seconds: i64) -> Result<(), Failure> {
         Ok(self.connection.execute("UPDATE stored_status SET max_age_seconds = ?1", [seconds]).map(drop)?)
+    }
+
+    fn write_rows(&mut self) -> Result<(), Failure> {
+        if self.rows.is_empty() {
+            return Ok(());
+        }
+        let mut delete = self.connection.prepare(DELETE)?;
+        let mut insert =
+            self.connection.prepare("INSERT INTO stored_alerts VALUES (?1, ?2, ?3, ?4, zeroblob(?5), ?6, ?7)")?;
+        for Row { id, version, state, category, subject, record } in self.rows.drain(..) {
+            self.has_traces |= delete.execute([&id])? > 0;
+            insert.execute(params![id, version, state, category, self.page_bytes, subject, record])?;
+        }
+        Ok(())
     }
 
     /// If a reader prevents it, the next commit or rollback tries again.
@@ -142,33 +180,31 @@ impl Storage for Database {
     async fn put(&mut self, id: &str, record: &pb::AlertRecord) -> Result<(), Failure> {
         let (info, alert) = record.info.as_ref().zip(record.alert.as_ref()).expect("the loop checks each record");
         let category = alert.core.as_ref().and_then(|core| core.category.as_ref()).map_or("", |code| &code.value);
-        self.remove(id).await?;
-        self.connection.execute(
-            "INSERT INTO stored_alerts VALUES (?1, ?2, ?3, ?4, zeroblob(?7), ?5, ?6)",
-            params![
-                id,
-                i64::try_from(info.version).unwrap_or(i64::MAX),
-                state_name(info.state()),
-                category,
-                present::subject(alert),
-                json::to_string(record),
-                self.page_bytes,
-            ],
-        )?;
-        Ok(())
+        self.rows.push(Row {
+            id: id.into(),
+            version: i64::try_from(info.version).unwrap_or(i64::MAX),
+            state: state_name(info.state()),
+            category: category.into(),
+            subject: present::subject(alert),
+            record: json::to_string(record),
+        });
+        if self.rows.len() < ROWS_PER_WRITE { Ok(()) } else { self.write_rows() }
     }
 
     async fn remove(&mut self, id: &str) -> Result<(), Failure> {
-        self.has_traces |= self.connection.execute("DELETE FROM stored_alerts WHERE id = ?1", [id])? > 0;
+        self.rows.retain(|row| row.id != id);
+        self.has_traces |= self.connection.execute(DELETE, [id])? > 0;
         Ok(())
     }
 
     async fn clear(&mut self) -> Result<(), Failure> {
+        self.rows.clear();
         self.has_traces = true;
         Ok(self.connection.execute_batch("DELETE FROM stored_alerts")?)
     }
 
     async fn commit(&mut self, status: &Status) -> Result<(), Failure> {
+        self.write_rows()?;
         self.connection.execute(
             "UPDATE stored_status SET state = ?1, as_of = ?2, purged_alerts = ?3, purged_hash = ?4, agreement = ?5,
                  cluster = ?6, cursor = ?7, copy_id = ?8",
@@ -188,6 +224,7 @@ impl Storage for Database {
     }
 
     async fn rollback(&mut self) -> Result<(), Failure> {
+        self.rows.clear();
         if !self.connection.is_autocommit() {
             self.connection.execute_batch("ROLLBACK")?;
         }
@@ -196,6 +233,7 @@ impl Storage for Database {
 
     /// BLAKE3 of the column `record`, ordered by id, with a line feed after each.
     async fn digest(&mut self) -> Result<(u64, String), Failure> {
+        self.write_rows()?;
         let (mut hasher, mut count) = (blake3::Hasher::new(), 0);
         let mut select = self.connection.prepare("SELECT record FROM stored_alerts ORDER BY id")?;
         for record in select.query_map([], |row| row.get::<_, String>(0))? {

@@ -22,7 +22,6 @@ pub use pipeline::{
     access::{AccessBackend, Circumstances},
     api::{Api, ApiOptions, ApiParts},
     call::Call,
-    frame::Frame,
     officer::{OfficerPolicy, Verified},
     stream::AnswerStream,
     worker::Gone,
@@ -42,6 +41,5 @@ pub mod http {
         routes::{ROUTES, Route},
         serve,
         transcode::TIMEOUT_HEADER,
-        writer::Writer,
     };
 }

@@ -70,12 +70,13 @@ pub const CALL_FRAME_BYTES_MAX: usize = 1024 * 1024;
 pub const FRAMED_REQUEST_BYTES_MAX: usize = 64 * 1024;
 /// A frame of results is closed once it has this many bytes.
 pub const RESULT_FRAME_BYTES: usize = 256 * 1024;
-/// Most reads of a frame that share one task and one snapshot. A larger frame is split, so that it can use all cores.
-pub const FRAME_GROUP_READS_MAX: usize = 32;
-/// The same for callers whose response times are padded, so that a group's work fits well within one [`ANSWER_STEP`].
-pub const PADDED_GROUP_READS_MAX: usize = 4;
-/// The writes of a frame share a task until they have this many bytes. Validating more would delay the first.
-pub const FRAME_GROUP_WRITE_BYTES: usize = 16 * 1024;
+/// Most searches in one group. A larger frame is split, so that it can use all cores. The limit is a count, because a
+/// split by time would show a partner how long its searches took.
+pub const GROUP_SEARCHES_MAX: usize = 64;
+/// A group's number searches let other tasks run after this time.
+pub const GROUP_WORK_TIME_MAX: Duration = Duration::from_millis(1);
+/// The other calls of a frame share a task until they have this many bytes. Validating more would delay the first.
+pub const FRAME_GROUP_BYTES: usize = 16 * 1024;
 /// Most waiting frames that are handled as one.
 pub const FRAMES_MERGED_MAX: usize = 64;
 /// Most pairs of caller and agreement whose viewers are cached.
@@ -125,8 +126,10 @@ pub const IMPORT_LINES_IN_FLIGHT: usize = 256;
 pub const IMPORT_MESSAGES_IN_FLIGHT: usize = 4;
 /// Records in one message of an export.
 pub const EXPORT_RECORDS_PER_MESSAGE: usize = 250;
-/// Queries of a batch that are answered in one turn.
+/// Queries of a batch that are answered in one turn, if they have names or go to live sources.
 pub const BATCH_SLICE_QUERIES: usize = 16;
+/// The same for queries that have only numbers.
+pub const BATCH_SLICE_NUMBERS: usize = 128;
 /// Messages of a batch search that are worked on at once. A node with more cores takes more.
 pub const BATCH_MESSAGES_IN_FLIGHT: usize = 4;
 /// Events in one message of a watch.

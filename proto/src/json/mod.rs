@@ -1,13 +1,17 @@
-//! The strict JSON reader that `alertctl`, the client library and the HTTP API share.
+//! The strict JSON reader and the JSON writer that `alertctl`, the client library and the HTTP API share.
 
 mod plain;
 mod read;
+mod write;
 
 use std::sync::LazyLock;
 
 use prost_reflect::DescriptorPool;
 
-pub use self::read::transcode;
+pub use self::{
+    read::transcode,
+    write::{Defaults, Writer},
+};
 
 /// The descriptors of the API.
 pub static CONTRACT: LazyLock<DescriptorPool> =

@@ -1,6 +1,10 @@
 //! Sends the alerts of a file to the store's preview instead of its import.
 
-use std::{iter, sync::Arc};
+use std::{
+    iter,
+    sync::Arc,
+    task::{Poll, ready},
+};
 
 use alert_client::{AlertClient, Error, pb};
 use futures::{
@@ -9,7 +13,10 @@ use futures::{
 };
 use tokio::sync::mpsc;
 
-use crate::preview::{Total, batch, validate};
+use crate::{
+    limits::CHECK_BATCHES_IN_FLIGHT,
+    preview::{Total, batch, validate},
+};
 
 /// A valid alert counts as unchanged. A conflict with the stored alerts is only a warning.
 pub fn outcomes(
@@ -20,12 +27,12 @@ pub fn outcomes(
     let (client, (sender, mut receiver)) = (client.clone(), mpsc::unbounded_channel());
     // In a task of its own, so that a slow reader of the output cannot make a call miss its deadline.
     tokio::spawn(async move {
-        while let Some(first) = alerts.recv().await {
-            let lines = batch(iter::once(first).chain(iter::from_fn(|| alerts.try_recv().ok())));
-            if sender.send(check(&client, lines, &total).await).is_err() {
-                return;
-            }
-        }
+        let batches = stream::poll_fn(|context| {
+            let first = ready!(alerts.poll_recv(context));
+            Poll::Ready(first.map(|first| batch(iter::once(first).chain(iter::from_fn(|| alerts.try_recv().ok())))))
+        });
+        let mut checked = batches.map(|lines| check(&client, lines, &total)).buffered(CHECK_BATCHES_IN_FLIGHT);
+        while checked.next().await.is_some_and(|outcomes| sender.send(outcomes).is_ok()) {}
     });
     stream::poll_fn(move |context| receiver.poll_recv(context))
         .map_ok(|all| stream::iter(all).map(Ok))

@@ -200,6 +200,11 @@ impl Api {
         &self.inner.access
     }
 
+    /// See [`Call::access_revision`]. Read it before the officer is verified.
+    pub(crate) fn access_revision(&self) -> u64 {
+        self.access().get().map_or(u64::MAX, |it| it.enforced_revision())
+    }
+
     pub fn older_states(&self) -> &OnceLock<Arc<dyn OlderStates>> {
         &self.inner.older_states
     }

@@ -18,7 +18,6 @@ use alert_core::{
 use alert_proto::{Gap, OlderData, TraceContext};
 use alert_runtime::{
     backend::{Deadline, ForwardedCaller},
-    limits::ANSWER_STEP,
     ops::trace::Trace,
 };
 use parking_lot::Mutex;
@@ -30,7 +29,7 @@ use super::{api::Api, officer::Officer};
 use crate::{
     admission::{Account, CallerKey, Now},
     errors::{ApiError, ApiResult, ErrorCode},
-    pipeline::{extent::Interest, frame::Frame},
+    pipeline::{arrival::Arrival, extent::Interest},
     request::{
         context::Context,
         peer::Peer,
@@ -73,8 +72,8 @@ pub struct Call {
     /// nothing.
     pub counts_as: u32,
     /// Set for a read that runs in a group.
-    pub frame: Option<Arc<Frame>>,
-    /// Set on a multiplexed stream: when the call's frame arrived.
+    pub(crate) arrival: Option<Arc<Arrival>>,
+    /// Set for a call in a group: when the group arrived.
     pub(crate) quota_time: Option<Now>,
     pub trace: Trace,
     /// From the header `alertstore-run`.
@@ -118,7 +117,8 @@ impl Call {
             .inspect_err(|_| message.set_context(context.unwrap_or_default()))
     }
 
-    fn admitted(
+    /// A call whose role and context were checked.
+    pub(crate) fn admitted(
         operation: &'static Operation,
         peer: ForwardedCaller,
         context: Context,
@@ -146,7 +146,7 @@ impl Call {
             asked_for_audit: message.for_audit(),
             counts_as: 0,
             scope: OnceLock::new(),
-            frame: None,
+            arrival: None,
             quota_time: None,
             trace: Trace::default(),
             run: None,
@@ -177,9 +177,24 @@ impl Call {
         message: &mut dyn PublicRequest,
     ) -> ApiResult<Self> {
         let trace = Trace::call(operation.method, peer.caller.role.name(), parent);
-        let access_revision = api.access().get().map_or(u64::MAX, |it| it.enforced_revision());
+        let access_revision = api.access_revision();
+        let verified = api.verify_officer(operation, &peer.caller, &mut officer).await;
+        let context = Self::check_verified(api, operation, &peer, &officer, verified, message)
+            .inspect_err(|error| trace.fail(error.code.row().name))?;
+        Ok(Self { trace, officer, access_revision, ..Self::admitted(operation, peer, context, deadline, message) })
+    }
+
+    /// Checks a call whose officer was `verified`, and records a refusal.
+    pub(crate) fn check_verified(
+        api: &Api,
+        operation: &'static Operation,
+        peer: &ForwardedCaller,
+        officer: &Officer,
+        verified: ApiResult<Option<(String, String)>>,
+        message: &mut dyn PublicRequest,
+    ) -> ApiResult<Context> {
         let mut readable_name = String::new();
-        let checked = api.verify_officer(operation, &peer.caller, &mut officer).await.and_then(|names| {
+        let checked = verified.and_then(|names| {
             if let Some((officer_ref, readable)) = names
                 && let Some(context) = message.take_context()
             {
@@ -188,14 +203,9 @@ impl Call {
             }
             Self::check(operation, &peer.caller, message)
         });
-        let context = checked.inspect_err(|error| {
-            trace.fail(error.code.row().name);
-            api.refuse_entry(operation, &peer, &officer, message, error);
-        })?;
-        let call =
-            Self { trace, officer, access_revision, ..Self::admitted(operation, peer, context, deadline, message) };
-        api.note_officer_name(&call, readable_name);
-        Ok(call)
+        let context = checked.inspect_err(|error| api.refuse_entry(operation, peer, officer, message, error))?;
+        api.note_officer_name(peer, officer, &context.message, readable_name);
+        Ok(context)
     }
 
     /// One step of a stream: the same caller and context, another deadline and question.
@@ -259,14 +269,9 @@ impl Call {
         self.caller().role == Role::Partner
     }
 
-    /// When the next whole [`ANSWER_STEP`] since it came is over.
-    pub fn next_step(&self) -> Deadline {
-        next_step(self.arrived())
-    }
-
     /// When the call, or its group, arrived.
     pub(crate) fn arrived(&self) -> Deadline {
-        self.frame.as_ref().map_or(self.came, |frame| frame.arrived())
+        self.arrival.as_ref().map_or(self.came, |arrival| arrival.at)
     }
 
     /// Makes a retry of this change have one effect: the request id with a hash of the method and of what was asked.
@@ -296,8 +301,8 @@ impl Call {
 
     /// Formatting a span costs a good part of an exact search. These calls get one only to log a rejection.
     pub(crate) fn defers_span(&self) -> bool {
-        let is_multiplexed = self.quota_time.is_some();
-        is_multiplexed || self.operation.name == pb::SearchRequest::OPERATION.name && self.trace.context().is_none()
+        let is_in_group = self.quota_time.is_some();
+        is_in_group || self.operation.name == pb::SearchRequest::OPERATION.name && self.trace.context().is_none()
     }
 
     /// For logs: no personal data.
@@ -310,12 +315,6 @@ impl Call {
             traceparent = self.trace.context().map(tracing::field::display),
         )
     }
-}
-
-/// The end of the current [`ANSWER_STEP`], counted from `arrived`.
-pub fn next_step(arrived: Deadline) -> Deadline {
-    let steps = arrived.elapsed().as_micros() / ANSWER_STEP.as_micros() + 1;
-    arrived + ANSWER_STEP * steps as u32
 }
 
 /// Who is at the other end of the connection that `request` came over.

@@ -16,7 +16,10 @@ use alert_runtime::{
     backend::{BoxFuture, Deadline},
     limits::CALL_DEADLINE_DEFAULT,
 };
-use futures::{FutureExt, future::Shared};
+use futures::{
+    FutureExt,
+    future::{Shared, join_all},
+};
 use parking_lot::Mutex;
 
 use super::{api::Api, read::Reading, unary::Operate};
@@ -52,21 +55,40 @@ impl Api {
                 && call.operation.is::<pb::GetAttachmentRequest>()
                 && reading.rules.allows_bulk_copy(call.caller())
         };
-        if let Some(agreement) = reading.agreement.as_deref()
+        if reading.agreement.is_some()
             && call.counts_as > 0
             && !is_copy()
             && !call.operation.outlives_agreement
             && call.begin_count()
         {
-            self.admission().count_agreement(agreement, call.counts_as, self.quota_time(call))?;
-            if reading.has_cluster_quota {
-                Box::pin(self.take_reserved(call, reading, &agreement.id)).await?;
-                if !self.is_young(&reading.handle) {
-                    *reading = self.renewed(call, reading.clone())?;
-                }
-            }
+            Box::pin(self.charge_each(call, reading, 1)).await?.remove(0)?;
         }
         Ok(())
+    }
+
+    /// Counts `count` calls like `call`, and returns the result of each. It renews a state that aged meanwhile.
+    pub(crate) async fn charge_each(
+        &self,
+        call: &Call,
+        reading: &mut Reading,
+        count: usize,
+    ) -> ApiResult<Vec<ApiResult<()>>> {
+        let Some(agreement) = reading.agreement.as_deref() else { return Ok(vec![Ok(()); count]) };
+        let now = self.quota_time(call);
+        let counted = (0..count).map(|_| self.admission().count_agreement(agreement, call.counts_as, now));
+        if !reading.has_cluster_quota {
+            return Ok(counted.collect());
+        }
+        let state = &*reading;
+        let take = |counted: ApiResult<()>| async move {
+            counted?;
+            self.take_reserved(call, state, &agreement.id).await
+        };
+        let taken = join_all(counted.map(take)).await;
+        if !self.is_young(&reading.handle) {
+            *reading = self.renewed(call, reading.clone())?;
+        }
+        Ok(taken)
     }
 
     async fn take_reserved(&self, call: &Call, reading: &Reading, id: &str) -> ApiResult<()> {

@@ -1,36 +1,27 @@
-//! Runs a group of calls concurrently on one task: reads that arrived together, or writes that did.
+//! Calls that arrived together. Searches go on to `services::search_group`. The other calls of a frame run
+//! concurrently on one task.
 
-use std::{
-    future::poll_fn,
-    mem,
-    panic::AssertUnwindSafe,
-    pin::{Pin, pin},
-    sync::Arc,
-    task::{Poll, ready},
-};
+use std::{panic::AssertUnwindSafe, pin::pin, sync::Arc, task::Poll, time::Duration};
 
 use alert_core::operations::Operation;
-use alert_runtime::backend::Deadline;
+use alert_proto::TraceContext;
+use alert_runtime::backend::{Deadline, ForwardedCaller};
 use bytes::Bytes;
 use futures::{
     FutureExt, StreamExt,
     future::{AbortRegistration, Abortable, Aborted},
     stream::FuturesUnordered,
 };
-use tokio::time::{Sleep, sleep_until};
 use tonic::{Code, Status};
 
-use super::erased::Unary;
-use crate::{
-    errors::ApiError,
-    pipeline::{
-        api::Api,
-        call::next_step,
-        frame::Frame,
-        unary::{Expiring, Origin},
-    },
-    request::observe,
+use super::{
+    api::Api,
+    arrival::Arrival,
+    erased::Unary,
+    officer::Officer,
+    unary::{Expiring, Origin},
 };
+use crate::{admission::Now, errors::ApiError, request::observe};
 
 /// The encoded response of a call, or its error.
 pub type Outcome = Result<Expiring<Bytes>, Status>;
@@ -44,17 +35,30 @@ pub struct Accepted<To> {
     pub cancellation: AbortRegistration,
 }
 
-impl<To> Accepted<To> {
-    pub fn is_read(&self) -> bool {
-        self.method.operation.is_read()
-    }
+/// The same for a search, whose group has the rest of its [`Origin`].
+pub struct AcceptedSearch<To> {
+    pub to: To,
+    pub request: Bytes,
+    pub officer: Officer,
+    pub deadline: Deadline,
+    pub trace: Option<TraceContext>,
+    pub accepts_age: Option<Duration>,
+    pub cancellation: AbortRegistration,
+}
+
+/// What the searches of a group have in common. They are one caller's, so their time reveals nothing about others.
+pub struct GroupOrigin {
+    pub peer: ForwardedCaller,
+    pub arrival: Arc<Arrival>,
+    /// See [`Origin::quota_time`].
+    pub quota_time: Now,
 }
 
 pub struct Finished<To> {
     pub to: To,
     pub outcome: Outcome,
     /// `None` if the request did not decode. Its code is INTERNAL, but it is no failure of the node.
-    counts_for: Option<&'static Operation>,
+    pub counts_for: Option<&'static Operation>,
 }
 
 impl<To> Finished<To> {
@@ -63,48 +67,24 @@ impl<To> Finished<To> {
     }
 }
 
-/// Returns when every result has been passed to `deliver`. Each is passed on as soon as it is ready, except after a pass
-/// in which a call began its padding. Then results and audit records are held until the first step after that pass, so
-/// that their time does not reveal how long the pass took.
-pub async fn run<To>(api: Api, arrived: Deadline, calls: Vec<Accepted<To>>, deliver: impl Fn(Vec<Finished<To>>)) {
-    let earliest = calls.iter().filter(|call| call.is_read()).map(|call| call.origin.deadline).min();
-    let frame = earliest.map(|deadline| Arc::new(Frame::new(arrived, deadline)));
-    let mut running: FuturesUnordered<_> = calls.into_iter().map(|call| answer(&api, frame.as_ref(), call)).collect();
-    let mut hand_overs = FuturesUnordered::new();
-    let mut finished = Vec::new();
-    let mut hold: Option<Pin<Box<Sleep>>> = None;
-    poll_fn(|context| {
-        loop {
-            if let Some(step) = &mut hold {
-                ready!(step.poll_unpin(context));
-                hold = None;
-            }
-            while let Poll::Ready(Some(call)) = running.poll_next_unpin(context) {
-                finished.push(call);
-            }
-            frame.iter().for_each(|frame| frame.forget_readings());
-            if frame.as_ref().is_some_and(|frame| frame.take_hold_request()) {
-                hold = Some(Box::pin(sleep_until(next_step(arrived))));
-                continue;
-            }
-            hand_overs.extend(frame.as_ref().and_then(|frame| frame.hand_over(&api)));
-            if hand_overs.poll_next_unpin(context) != Poll::Ready(Some(())) {
-                break;
-            }
-        }
-        if !finished.is_empty() {
-            count(arrived, &finished);
-            deliver(mem::take(&mut finished));
-        }
-        if running.is_empty() { Poll::Ready(()) } else { Poll::Pending }
-    })
-    .await;
+pub fn cancelled() -> Status {
+    Status::cancelled("the caller cancelled the call")
 }
 
-async fn answer<To>(api: &Api, frame: Option<&Arc<Frame>>, call: Accepted<To>) -> Finished<To> {
-    let Accepted { to, method, mut origin, request, cancellation } = call;
-    let padded = frame.filter(|_| api.pads(&origin.peer.caller));
-    origin.frame = frame.cloned();
+/// Passes each result to `deliver` as soon as it is ready.
+pub async fn run<To>(api: Api, arrived: Deadline, calls: Vec<Accepted<To>>, deliver: impl Fn(Vec<Finished<To>>)) {
+    let most = calls.len();
+    let running: FuturesUnordered<_> = calls.into_iter().map(|call| answer(&api, call)).collect();
+    let mut ready = running.ready_chunks(most);
+    while let Some(finished) = ready.next().await {
+        count(arrived, &finished);
+        deliver(finished);
+    }
+}
+
+async fn answer<To>(api: &Api, call: Accepted<To>) -> Finished<To> {
+    let Accepted { to, method, origin, request, cancellation } = call;
+    let padded = origin.arrival.clone().filter(|_| api.pads(&origin.peer.caller));
     let request = (method.decode)(request);
     let counts_for = request.is_ok().then_some(method.operation);
     // A panic fails only its own call.
@@ -117,20 +97,19 @@ async fn answer<To>(api: &Api, frame: Option<&Arc<Frame>>, call: Accepted<To>) -
     let outcome = match outcome {
         Ok(Ok(outcome)) => outcome,
         Ok(Err(_)) => Err(ApiError::internal("a call panicked").into()),
-        Err(Aborted) => Err(Status::cancelled("the caller cancelled the call")),
+        Err(Aborted) => Err(cancelled()),
     };
     let finished = Finished { to, outcome, counts_for };
     // The pipeline does not pad these results. Here their time would reveal how long the frame's other calls took.
     let is_unpadded = is_immediate || matches!(finished.code(), Code::Cancelled | Code::ResourceExhausted);
-    if let Some(frame) = padded.filter(|_| is_unpadded) {
-        frame.request_hold();
-        Box::pin(sleep_until(next_step(frame.arrived()))).await;
+    if let Some(arrival) = padded.filter(|_| is_unpadded) {
+        Box::pin(arrival.pad()).await;
     }
     finished
 }
 
 /// Records the metrics, once for each run of equal calls.
-fn count<To>(arrived: Deadline, finished: &[Finished<To>]) {
+pub fn count<To>(arrived: Deadline, finished: &[Finished<To>]) {
     let took = arrived.elapsed();
     let labels = |call: &Finished<To>| (call.counts_for.map(|operation| operation.name), call.code());
     for equal in finished.chunk_by(|one, next| labels(one) == labels(next)) {

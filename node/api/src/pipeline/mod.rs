@@ -3,6 +3,7 @@
 pub(super) mod access;
 pub(super) mod admin;
 pub(super) mod api;
+pub(super) mod arrival;
 pub(super) mod audited;
 pub(super) mod caches;
 pub(super) mod call;
@@ -10,7 +11,6 @@ pub(super) mod cluster_quota;
 mod disk_space;
 pub(super) mod erased;
 pub(crate) mod extent;
-pub(super) mod frame;
 mod gaps;
 pub(super) mod gathering;
 pub(super) mod group;

@@ -79,7 +79,7 @@ impl Officer {
 
 impl Api {
     /// Returns the name that replaces the claimed one, and the readable name.
-    pub(super) async fn verify_officer(
+    pub(crate) async fn verify_officer(
         &self,
         operation: &Operation,
         caller: &Caller,

@@ -13,12 +13,12 @@ use alert_core::{
     },
 };
 use alert_runtime::{
-    backend::{Deadline, Level},
+    backend::{Deadline, ForwardedCaller, Level},
     limits::CALL_DEADLINE_DEFAULT,
 };
 use parking_lot::Mutex;
 
-use super::{api::Api, unary::Operate};
+use super::{api::Api, officer::Officer, unary::Operate};
 use crate::{errors::ApiResult, pipeline::call::Call, request::public::public_request};
 
 const REMEMBERED_MAX: usize = 100_000;
@@ -29,11 +29,16 @@ pub(super) struct OfficerNames(Mutex<HashSet<blake3::Hash>>);
 
 impl Api {
     /// If it fails, the officer's next call tries again.
-    pub(crate) fn note_officer_name(&self, call: &Call, name: String) {
+    pub(crate) fn note_officer_name(
+        &self,
+        peer: &ForwardedCaller,
+        officer: &Officer,
+        context: &pb::CallContext,
+        name: String,
+    ) {
         if name.is_empty() {
             return;
         }
-        let (peer, officer, context) = (call.peer.clone(), call.officer.clone(), &call.context.message);
         // A name retires with the audit records of its last day.
         let today = self.host().clock.wall_ms() / DAY_MS;
         let parts = [&*officer.verified_by, &context.officer_ref, &name, &today.to_string()];
@@ -45,6 +50,7 @@ impl Api {
         if !known.insert(hash) {
             return;
         }
+        let (peer, officer) = (peer.clone(), officer.clone());
         let (api, mut request) = (self.clone(), NameOfficer { context: Some(context.clone()), name });
         tokio::spawn(async move {
             let store = async {

@@ -88,16 +88,19 @@ impl SearchOutcomes {
         self.counts[outcome as usize].increment(count.into());
     }
 
-    /// Counts the reply of a unary call, if it is that of a search.
-    pub fn answered(&self, call: &Call, reply: &dyn Any) {
-        if let Some(reply) = reply.downcast_ref::<pb::SearchResponse>() {
+    /// Counts the reply of a unary call, if it is that of a scoped search.
+    pub fn answered_scoped(&self, reply: &dyn Any) {
+        if let Some(reply) = reply.downcast_ref::<pb::ScopedSearchResponse>() {
             self.add(Outcome::of_answer(&reply.sources, reply.answer.as_ref()), 1);
-            // A partner that floods the node waits behind its own searches.
-            if !call.is_partner() {
-                self.durations.record(call.arrived().elapsed());
-            }
-        } else if let Some(reply) = reply.downcast_ref::<pb::ScopedSearchResponse>() {
-            self.add(Outcome::of_answer(&reply.sources, reply.answer.as_ref()), 1);
+        }
+    }
+
+    /// Counts a search that took this long.
+    pub fn answered(&self, call: &Call, reply: &pb::SearchResponse, took: Duration) {
+        self.add(Outcome::of_answer(&reply.sources, reply.answer.as_ref()), 1);
+        // A partner that floods the node waits behind its own searches.
+        if !call.is_partner() {
+            self.durations.record(took);
         }
     }
 

@@ -1,6 +1,6 @@
 //! The read path: read level, agreement, viewer and response context.
 
-use std::{pin::pin, sync::Arc, task::Poll, time::Duration};
+use std::{sync::Arc, task::Poll, time::Duration};
 
 use alert_core::{
     alert::{Agreement, Gate, Moment, Role, RuleSet, Viewer, canonicalise, rules::lists, time::iso_text},
@@ -13,7 +13,7 @@ use alert_core::{
 use alert_proto::{Gap, reflect::Reflect};
 use alert_runtime::{
     backend::{
-        AuditEntry, Leadership, Level, ReadError, ReadHandle, Receipt,
+        AuditEntry, Leadership, Level, ReadHandle, Receipt,
         older::{AUDIT_MARK, Older},
     },
     limits::{BOUND_MAX, SERVED_STALENESS_MAX, WORK_STALENESS_MAX},
@@ -21,11 +21,11 @@ use alert_runtime::{
 };
 use futures::FutureExt;
 
-use super::{api::Api, frame::SharedToken, gaps::StateGap, redact::known, sights::Sights, terms, viewers::Rights};
+use super::{api::Api, gaps::StateGap, redact::known, sights::Sights, terms, viewers::Rights};
 use crate::{
     admission::Class,
     errors::{ApiError, ApiResult, ErrorCode, duration},
-    pipeline::{call::Call, gaps::GapScope},
+    pipeline::{call::Call, extent::Interest, gaps::GapScope},
     request::tokens::TokenKind,
 };
 
@@ -57,8 +57,6 @@ pub struct Reading {
     /// replicated time.
     pub as_of_ms: u64,
     pub(crate) gaps: Vec<StateGap>,
-    /// Set if the reads of a frame share this state.
-    pub(super) token: Option<SharedToken>,
 }
 
 impl Reading {
@@ -80,6 +78,13 @@ impl Reading {
     pub(crate) fn moment(&self) -> Moment {
         let moment = Moment::of(&self.handle.meta);
         if self.handle.without_quorum { moment.with_own_clock(self.now_ms) } else { moment }
+    }
+
+    /// For the audit record of a search of older data, which it also counts. The second check finds the search by it.
+    pub(crate) fn older_mark(&self) -> Option<pb::AuditDisclosure> {
+        let version = self.older.as_ref()?.at_ms;
+        metrics::counter!(metric::OLDER_SEARCHES).increment(1);
+        Some(pb::AuditDisclosure { alert_id: self.rules.own_source().into(), version, what: AUDIT_MARK.into() })
     }
 
     /// A copy of `message` with its codes and countries in their canonical spelling. The request itself stays as it
@@ -138,28 +143,18 @@ impl Api {
             Level::Bounded(bound) => Level::Bounded(bound.min(SERVED_STALENESS_MAX)),
             level => level,
         };
-        let mut reading = if let (Some(frame), Level::Linearizable | Level::Bounded(_)) = (&call.frame, level) {
-            let (handle, snapshot) = self.wait_for_state(call, frame.read(self, level, call.deadline)).await?;
-            self.with_gaps_of(call, frame.reading(call, snapshot, || self.decide(call, handle, level, None))?)
-        } else {
-            let mut handle = self.state(call, level).await?;
-            if matches!(level, Level::Session { .. }) && !self.is_young(&handle) {
-                handle = self.state(call, Level::Bounded(SERVED_STALENESS_MAX)).await?;
-            }
-            self.look(call, handle, level)?
-        };
+        let mut handle = self.state(call, level).await?;
+        if matches!(level, Level::Session { .. }) && !self.is_young(&handle) {
+            handle = self.state(call, Level::Bounded(SERVED_STALENESS_MAX)).await?;
+        }
+        let mut reading = self.look(call, handle, level)?;
         self.charge(call, &mut reading).await?;
         Ok(reading)
     }
 
-    /// A state at `level`.
+    /// A state at `level`. A read that has to wait for it counts among those that wait.
     async fn state(&self, call: &Call, level: Level) -> ApiResult<ReadHandle> {
-        self.wait_for_state(call, self.store().read(level, call.deadline)).await
-    }
-
-    /// A read that has to wait for its state counts among those that wait.
-    async fn wait_for_state<T>(&self, call: &Call, read: impl Future<Output = Result<T, ReadError>>) -> ApiResult<T> {
-        let mut read = pin!(read);
+        let mut read = self.store().read(level, call.deadline);
         match futures::poll!(&mut read) {
             Poll::Ready(read) => Ok(read?),
             Poll::Pending => {
@@ -244,7 +239,7 @@ impl Api {
         self.decide(call, handle, level, older).map(|reading| self.with_gaps_of(call, reading))
     }
 
-    /// The calls of a group share the result. So `Frame::reading` must compare all that this reads of `call`.
+    /// The searches of a group share the result. So `Search::fits` must compare all that this reads of `call`.
     fn decide(&self, call: &Call, handle: ReadHandle, level: Level, older: Option<Older>) -> ApiResult<Reading> {
         self.check_still_admitted(call, &handle)?;
         let meta = &handle.meta;
@@ -301,7 +296,6 @@ impl Api {
             now_ms,
             as_of_ms,
             gaps: Vec::new(),
-            token: None,
         };
         reading.gaps = self.gaps(GapScope::of(call.operation), &reading)?;
         // A released program that reads an older response takes it as incomplete.
@@ -312,14 +306,25 @@ impl Api {
     /// Keeps the gaps that concern the call, and notes them for its response.
     fn with_gaps_of(&self, call: &Call, mut reading: Reading) -> Reading {
         reading.gaps.retain(|gap| gap.concerns(call.interest(), &reading.rules));
+        self.gaps_for(call, &reading, None).into_iter().for_each(|gap| call.note_gap(gap));
+        reading
+    }
+
+    /// The gaps that the headers of a response from `reading` name, each once.
+    pub(crate) fn gaps_for(&self, call: &Call, reading: &Reading, interest: Option<&Interest>) -> Vec<Gap> {
+        let mut gaps = Vec::new();
         if reading.older.is_some() {
             let reason = format!("the data is as of {}", iso_text(reading.as_of_ms));
-            call.note_gap(Gap::new(Gap::OLDER_DATA, &self.store().node().name, &reason));
+            gaps.push(Gap::new(Gap::OLDER_DATA, &self.store().node().name, &reason));
         } else if reading.handle.without_quorum && GapScope::of(call.operation) != GapScope::None {
-            call.note_gap(Gap::no_quorum(&self.store().node().name));
+            gaps.push(Gap::no_quorum(&self.store().node().name));
         }
-        reading.gaps.iter().for_each(|it| call.note_gap(it.gap.clone()));
-        reading
+        for found in reading.gaps.iter().filter(|it| it.concerns(interest, &reading.rules)) {
+            if !gaps.iter().any(|known| known.is_same(&found.gap)) {
+                gaps.push(found.gap.clone());
+            }
+        }
+        gaps
     }
 
     /// The one-second promise, kept to the last step: however long the work and the audit record took, an answer from a
@@ -343,30 +348,34 @@ impl Api {
         reading: &Reading,
         mut disclosed: Vec<pb::AuditDisclosure>,
     ) -> ApiResult<pb::AnswerContext> {
-        // The second check finds the search by this mark.
-        if let Some(older) = reading.older.as_ref().filter(|_| call.operation.search) {
-            metrics::counter!(metric::OLDER_SEARCHES).increment(1);
-            let alert_id = reading.rules.own_source().into();
-            disclosed.push(pb::AuditDisclosure { alert_id, version: older.at_ms, what: AUDIT_MARK.into() });
-        }
+        disclosed.extend(call.operation.search.then(|| reading.older_mark()).flatten());
         // Counts and settings say nothing of an alert, and may take their time.
         let shows = call.is_partner() || !disclosed.is_empty();
-        // Boxed, so that the future of a number search stays small.
-        let newer = if shows { self.revalidated(call, reading, &disclosed)?.map(Box::new) } else { None };
-        let valid_in = newer.as_deref().unwrap_or(reading);
-        if shows {
-            self.check_leaves(valid_in)?;
-        }
+        let valid_in = shows.then(|| self.valid_in(call, reading, &disclosed)).transpose()?;
         // What it took so far may tell; how long the audit log takes does not.
         self.keep_step(call).await;
         let receipt = self.audit(call, disclosed, reading.handle.meta.revision, tonic::Code::Ok).await?;
-        if shows {
-            self.check_leaves(valid_in)?;
-            if let Some(proven_at) = valid_in.handle.proven_at.filter(|_| !reading.may_be_old) {
-                call.fresh_until.get_or_init(|| proven_at + SERVED_STALENESS_MAX);
-            }
+        if let Some(until) = valid_in.map(|it| self.fresh_until(&it)).transpose()?.flatten() {
+            call.fresh_until.get_or_init(|| until);
         }
         Ok(self.context_of(call, reading, receipt))
+    }
+
+    /// The state whose age decides whether a response from `reading` may disclose these alerts.
+    pub(crate) fn valid_in<'a>(
+        &self,
+        call: &Call,
+        reading: &Reading,
+        disclosed: impl IntoIterator<Item = &'a pb::AuditDisclosure>,
+    ) -> ApiResult<Box<Reading>> {
+        let valid_in = self.revalidated(call, reading, disclosed)?.unwrap_or_else(|| reading.clone());
+        self.check_leaves(&valid_in).map(|()| Box::new(valid_in))
+    }
+
+    /// The last check of that state, once the audit record is durable. Returns [`Call::fresh_until`].
+    pub(crate) fn fresh_until(&self, valid_in: &Reading) -> ApiResult<Option<Duration>> {
+        self.check_leaves(valid_in)?;
+        Ok(valid_in.handle.proven_at.filter(|_| !valid_in.may_be_old).map(|at| at + SERVED_STALENESS_MAX))
     }
 
     /// The whole context of an answer from `reading`.
@@ -388,26 +397,15 @@ impl Api {
             }),
             without_quorum: reading.handle.without_quorum,
             is_older_data: reading.older.is_some(),
-            ..self.context_with(call, revision, receipt, reading.token.as_ref())
+            ..self.answer_context(call, revision, receipt)
         }
     }
 
     /// The part of the context that every answer has.
     pub(crate) fn answer_context(&self, call: &Call, revision: u64, receipt: Receipt) -> pb::AnswerContext {
-        self.context_with(call, revision, receipt, None)
-    }
-
-    fn context_with(
-        &self,
-        call: &Call,
-        revision: u64,
-        receipt: Receipt,
-        token: Option<&SharedToken>,
-    ) -> pb::AnswerContext {
         let (cluster, node) = (self.store().cluster(), self.store().node());
-        let seal = || self.sealer().seal(TokenKind::Session, &cluster, revision);
         pb::AnswerContext {
-            token: token.map_or_else(seal, |shared| shared.get_or_init(seal).clone()),
+            token: self.sealer().seal(TokenKind::Session, &cluster, revision),
             cluster: cluster.cluster_id,
             epoch: cluster.epoch,
             lineage: self.store().lineage(),
@@ -430,11 +428,7 @@ impl Api {
     ) -> ApiResult<Receipt> {
         let _stage = call.trace.stage("audit");
         call.begin_audit();
-        let entry = self.audit_entry(call, disclosed, revision, outcome);
-        Ok(match &call.frame {
-            Some(frame) => frame.record(entry).await?,
-            None => self.audit_sink().record(entry).await?,
-        })
+        Ok(self.audit_sink().record(self.audit_entry(call, disclosed, revision, outcome)).await?)
     }
 
     /// What the audit log is told of a call.

@@ -19,11 +19,19 @@ const SEALED: Encoding = BASE32_DNSSEC;
 impl Api {
     /// The receipt as this caller gets it.
     pub(crate) fn receipt_for(&self, call: &Call, receipt: &Receipt) -> String {
-        if !call.is_partner() || receipt.0.is_empty() {
-            return receipt.0.clone();
+        if receipt.0.is_empty() { String::new() } else { self.receipts_for(call, vec![receipt.clone()]).remove(0) }
+    }
+
+    /// The same for the receipts of a group, none of which is empty.
+    pub(crate) fn receipts_for(&self, call: &Call, receipts: Vec<Receipt>) -> Vec<String> {
+        let receipts = receipts.into_iter().map(|receipt| receipt.0);
+        if !call.is_partner() {
+            return receipts.collect();
         }
-        let padded = format!("{:<RECEIPT_BYTES$}", receipt.0);
-        SEALED.encode(&self.sealer().seal(TokenKind::Receipt, &self.store().cluster(), padded))
+        let padded =
+            receipts.map(|receipt| [&*receipt, &" ".repeat(RECEIPT_BYTES.saturating_sub(receipt.len()))].concat());
+        let cluster = self.store().cluster();
+        self.sealer().seal_each(TokenKind::Receipt, &cluster, padded).map(|sealed| SEALED.encode(&sealed)).collect()
     }
 
     /// What a receipt that somebody holds stands for.

@@ -8,11 +8,11 @@ use crate::{errors::ApiResult, pipeline::call::Call};
 impl Api {
     /// If `reading` is too stale for a search's response, returns the newest state, provided that the rules, agreements,
     /// gaps and candidates are the same in both. That state's age then decides whether the response may be sent.
-    pub(super) fn revalidated(
+    pub(super) fn revalidated<'a>(
         &self,
         call: &Call,
         reading: &Reading,
-        candidates: &[pb::AuditDisclosure],
+        candidates: impl IntoIterator<Item = &'a pb::AuditDisclosure>,
     ) -> ApiResult<Option<Reading>> {
         if !(call.operation.search || call.operation.is::<pb::CheckDuplicatesRequest>())
             || self.check_leaves(reading).is_ok()
@@ -28,7 +28,7 @@ impl Api {
             return Ok(None);
         }
         // Other ids are those of live sources, whose records are not stored here.
-        for id in candidates.iter().filter_map(|it| it.alert_id.parse::<AlertId>().ok()) {
+        for id in candidates.into_iter().filter_map(|it| it.alert_id.parse::<AlertId>().ok()) {
             let record = |it: &Reading| it.handle.view.get(Family::Alerts, id.as_bytes());
             if record(&newer)? != record(reading)? {
                 return Ok(None);

@@ -15,9 +15,9 @@ use tonic::{Request, Response, Status};
 use tracing::{Instrument, Span};
 
 use super::{
+    arrival::{Arrival, next_step},
     cluster_quota::ReserveQuota,
     erased::{AnyOperate, AnyReply, reply_of},
-    frame::Frame,
 };
 use crate::{
     admission::{Class, Now, Ticket},
@@ -65,9 +65,9 @@ impl Api {
         mut message: Box<dyn AnyOperate>,
     ) -> Result<Expiring<AnyReply>, Status> {
         let operation = message.operation();
-        let Origin { peer, officer, deadline, trace, run, accepts_age, route, frame, quota_time } = origin;
+        let Origin { peer, officer, deadline, trace, run, accepts_age, route, arrival, quota_time } = origin;
         let mut call = Call::enter_traced(self, operation, peer, officer, deadline, trace, &mut *message).await?;
-        (call.frame, call.run, call.accepts_age, call.quota_time) = (frame, run, accepts_age, quota_time);
+        (call.arrival, call.run, call.accepts_age, call.quota_time) = (arrival, run, accepts_age, quota_time);
         let span = if call.defers_span() { Span::none() } else { call.span() };
         async {
             // Where the call came from its caller is counted; there too a read is let in or refused before any work.
@@ -97,7 +97,7 @@ impl Api {
                 }
             };
             let value = change.end(result).await?;
-            self.searches().answered(&call, &*value);
+            self.searches().answered_scoped(&*value);
             Ok(Expiring { value, fresh_until: call.fresh_until.get().copied(), gaps: call.gaps() })
         }
         .instrument(span)
@@ -117,10 +117,10 @@ impl Api {
     /// Waits for the next step once an answer is found, where the caller is not to tell by its time what it leaves out.
     pub(crate) async fn keep_step(&self, call: &Call) {
         if self.pads(call.caller()) {
-            if let Some(frame) = &call.frame {
-                frame.request_hold();
+            match &call.arrival {
+                Some(arrival) => arrival.pad().await,
+                None => tokio::time::sleep_until(next_step(call.arrived())).await,
             }
-            tokio::time::sleep_until(call.next_step()).await;
         }
     }
 
@@ -259,7 +259,7 @@ pub struct Origin {
     pub(crate) accepts_age: Option<Duration>,
     pub route: Route,
     /// Set for a read that runs in a group.
-    pub frame: Option<Arc<Frame>>,
+    pub arrival: Option<Arc<Arrival>>,
     /// Set on a multiplexed stream: when the call's frame arrived.
     pub(crate) quota_time: Option<Now>,
 }
@@ -275,8 +275,8 @@ impl Origin {
 
     /// A client's call without headers.
     pub fn new(peer: ForwardedCaller, deadline: Deadline) -> Self {
-        let (officer, trace, run, frame, quota_time) = Default::default();
-        Self { peer, officer, deadline, trace, run, accepts_age: None, route: Route::FromClient, frame, quota_time }
+        let (officer, trace, run, arrival, quota_time) = Default::default();
+        Self { peer, officer, deadline, trace, run, accepts_age: None, route: Route::FromClient, arrival, quota_time }
     }
 }
 

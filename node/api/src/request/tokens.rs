@@ -77,6 +77,28 @@ impl TokenSealer {
     pub fn seal<T: Serialize>(&self, kind: TokenKind, cluster: &ClusterAbout, position: T) -> Vec<u8> {
         let mut nonce = [0; NONCE_BYTES];
         self.random.fill(&mut nonce);
+        self.seal_with(nonce, kind, cluster, position)
+    }
+
+    /// One token for each position. Their nonces take one system call.
+    pub fn seal_each<T: Serialize>(
+        &self,
+        kind: TokenKind,
+        cluster: &ClusterAbout,
+        positions: impl ExactSizeIterator<Item = T>,
+    ) -> impl Iterator<Item = Vec<u8>> {
+        let mut nonces = vec![[0; NONCE_BYTES]; positions.len()];
+        self.random.fill(nonces.as_flattened_mut());
+        positions.zip(nonces).map(move |(position, nonce)| self.seal_with(nonce, kind, cluster, position))
+    }
+
+    fn seal_with(
+        &self,
+        nonce: [u8; NONCE_BYTES],
+        kind: TokenKind,
+        cluster: &ClusterAbout,
+        position: impl Serialize,
+    ) -> Vec<u8> {
         let mut body = codec::encode(&Body { epoch: cluster.epoch, position });
         token_key(&self.keys.load()[0], &nonce)
             .seal_in_place_append_tag(zero_nonce(), associated(kind, cluster), &mut body)

@@ -8,7 +8,7 @@ use alert_core::{
         validate::validate,
     },
     limits, pb, search,
-    search::{Batch, SearchAnswer, SearchLimits, candidate, candidate::CandidateScope, query, query::ParsedQuery},
+    search::{SearchAnswer, candidate, candidate::CandidateScope, query, query::ParsedQuery},
 };
 use alert_proto::{Findings, OlderData};
 use prost::Message as _;
@@ -16,26 +16,14 @@ use prost::Message as _;
 use crate::{
     admission::Class,
     errors::{ApiError, ApiResult, ErrorCode, fault},
-    pipeline::{api::Api, call::Call, extent::Interest, read::Reading, unary::Operate, worker::Gone},
+    pipeline::{api::Api, call::Call, extent::Interest, read::Reading, unary::Operate},
     services::live,
 };
 
-impl Operate for pb::SearchRequest {
-    async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        check_size(call, self)?;
-        call.asks_for(Interest::of_query(self.query.as_ref()));
-        if call.accepts_age.is_some() {
-            let answer = |reading| api.answer_search(call, self, reading);
-            return Box::pin(api.fresh_or_older(call, self.read.as_ref(), answer)).await;
-        }
-        let reading = api.reading(call, self.read.as_ref()).await?;
-        api.answer_search(call, self, reading).await
-    }
-}
-
-pub(super) fn check_size(call: &Call, request: &pb::SearchRequest) -> ApiResult<()> {
+/// `bytes` is the size of the encoded request without its context.
+pub(super) fn check_size(bytes: usize, request: &pb::SearchRequest) -> ApiResult<()> {
     // Of a question that is long enough the audit log would keep a hash, and nobody could tell who was sought.
-    let (bytes, most) = (call.asked.len(), limits::SEARCH_BYTES_MAX);
+    let most = limits::SEARCH_BYTES_MAX;
     if bytes > most {
         let message = format!("{bytes} bytes; at most {most} are allowed");
         return Err(ApiError::faulty(ErrorCode::QueryInvalid, vec![fault("request", TOO_LARGE, message)]));
@@ -102,91 +90,6 @@ pub(crate) fn today(reading: &Reading) -> CivilDate {
     civil_date(reading.now_ms + 14 * 3_600_000)
 }
 
-/// The result of a search of this store, and the state that it came from.
-pub(crate) struct LocalResult {
-    pub reading: Reading,
-    pub sources: Vec<pb::SourceAnswer>,
-    pub disclosed: Vec<pb::AuditDisclosure>,
-    pub warnings: Vec<pb::Fault>,
-}
-
-impl Api {
-    async fn answer_search(
-        &self,
-        call: &Call,
-        request: &pb::SearchRequest,
-        reading: Reading,
-    ) -> ApiResult<pb::SearchResponse> {
-        if live::applies(call, &reading) {
-            // Boxed, so that the future of a search without live sources stays small.
-            return Box::pin(self.search_with_live_sources(call, request, reading)).await;
-        }
-        let LocalResult { reading, sources, disclosed, warnings } = self.search_here(call, request, reading).await?;
-        let answer = self.disclose(call, &reading, disclosed).await?;
-        Ok(pb::SearchResponse { answer: Some(answer), sources, warnings, ..Default::default() })
-    }
-
-    /// Searches this store.
-    pub(crate) async fn search_here(
-        &self,
-        call: &Call,
-        request: &pb::SearchRequest,
-        reading: Reading,
-    ) -> ApiResult<LocalResult> {
-        let parsed = parsed(&reading, request.query.as_ref())?;
-        let mut warnings = parsed.warnings.clone();
-        let (reading, (sources, disclosed, second_look)) = if parsed.persons.is_empty() {
-            // A few look-ups: less than it costs to change threads.
-            let answers =
-                self.answers(&reading, &request.sources, &parsed, request.max_candidates, &Gone::default())?;
-            (reading, answers)
-        } else {
-            let is_undated = parsed.persons.iter().any(|person| person.birth_date == Default::default());
-            let class = if is_undated { Class::UndatedSearch } else { Class::Search };
-            let (asker, sources, max_candidates) = (self.clone(), request.sources.clone(), request.max_candidates);
-            let work =
-                move |state: &Reading, gone: &Gone| asker.answers(state, &sources, &parsed, max_candidates, gone);
-            // Boxed, so that the future of a number search stays small.
-            Box::pin(self.work_on(call, class, reading, work)).await?
-        };
-        warnings.extend(second_look.map(left_out_warning));
-        Ok(LocalResult { reading, sources, disclosed, warnings })
-    }
-
-    /// One answer for each source: this store's own, and "not entitled" for those asked for that it does not hold.
-    /// Also returns [`Batch::needs_second_look`].
-    fn answers(
-        &self,
-        reading: &Reading,
-        asked: &[String],
-        query: &ParsedQuery,
-        max_candidates: u32,
-        gone: &Gone,
-    ) -> ApiResult<(Vec<pb::SourceAnswer>, Vec<pb::AuditDisclosure>, Option<bool>)> {
-        let (mut answers, mut disclosed, mut second_look) = (Vec::new(), Vec::new(), None);
-        if asked.is_empty() || asked.iter().any(|source| source.eq_ignore_ascii_case(reading.rules.own_source())) {
-            let (labels, profile) = (self.labels(reading), reading.rules.search_profile());
-            let found = gone.watch(&*reading.handle.view, |view| {
-                let mut batch = Batch::new(view, query.normaliser, &reading.viewer, &labels, profile)?
-                    .in_force(&reading.rules, reading.moment());
-                let found = batch.search(query, SearchLimits { max_candidates, except: None });
-                second_look = batch.needs_second_look();
-                found
-            })?;
-            answers = source_answers(reading, found, None, &mut disclosed)?;
-        }
-        for source in asked.iter().filter(|source| !source.eq_ignore_ascii_case(reading.rules.own_source())) {
-            answers.push(pb::SourceAnswer {
-                source: source.clone(),
-                as_of: Some(from_ms(reading.as_of_ms)),
-                status: pb::SourceStatus::NotEntitled as i32,
-                ..Default::default()
-            });
-        }
-        Ok((answers, disclosed, second_look))
-    }
-}
-
 /// Says whether the persons that were left out are worth a second look.
 pub(crate) fn left_out_warning(needs_second_look: bool) -> pb::Fault {
     let (code, message) = match needs_second_look {
@@ -199,7 +102,7 @@ pub(crate) fn left_out_warning(needs_second_look: bool) -> pb::Fault {
 }
 
 /// This store's result, and one for each gap. The candidates are noted for the audit log. `interest` narrows the
-/// gaps for one query of a batch.
+/// gaps for one query of several.
 pub(crate) fn source_answers(
     reading: &Reading,
     found: SearchAnswer,

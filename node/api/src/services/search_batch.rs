@@ -1,11 +1,11 @@
 //! Batch search: many queries from one caller, processed together and answered in any order.
 //!
 //! A message is processed in slices. Each slice reads a fresh state, so responses do not become stale in a long
-//! message. The queries of a slice share its state, audit record, label decisions, cursors, records and key lookup
-//! order. Slices wait in their class's fair queue, so a passenger list delays neither an officer nor another list.
+//! message. The queries of a slice share its state, audit record, label decisions, cursors and records.
+//! Slices wait in their class's fair queue, so a passenger list delays neither an officer nor another list.
 
 use std::{
-    collections::BTreeMap,
+    collections::VecDeque,
     sync::Arc,
     task::{Poll, ready},
 };
@@ -13,23 +13,17 @@ use std::{
 use alert_core::{
     limits::{BATCH_QUERIES_PER_MESSAGE_MAX, QUERY_BYTES_MAX, QUERY_TEXT_BYTES_MAX},
     pb,
-    search::{Batch, SearchLimits},
 };
 use alert_runtime::{
     backend::Deadline,
-    limits::{ANSWER_BYTES_MAX, BATCH_IDLE_TIMEOUT, BATCH_SLICE_QUERIES, PAGE_SCAN_TIME_MAX, RETRY_AFTER_MIN},
+    limits::{ANSWER_BYTES_MAX, BATCH_IDLE_TIMEOUT, BATCH_SLICE_NUMBERS, BATCH_SLICE_QUERIES, RETRY_AFTER_MIN},
 };
-use futures::{
-    StreamExt,
-    future::{try_join, try_join_all},
-    stream,
-};
-use parking_lot::Mutex;
+use futures::{StreamExt, stream};
 use prost::Message as _;
 use tokio_util::sync::CancellationToken;
-use tonic::{Request, Response, Status};
+use tonic::{Code, Request, Response, Status};
 
-use super::search::{left_out_warning, parsed, source_answers};
+use super::find::{Asked, Found};
 use crate::{
     admission::{Account, Class},
     errors::{ApiError, ApiResult, ErrorCode},
@@ -37,13 +31,14 @@ use crate::{
     pipeline::{
         api::Api,
         call::Call,
-        extent::Interest,
         read::Reading,
         stream::{AnswerStream, StreamCall, over, until_idle},
-        worker::Gone,
     },
     services::live,
 };
+
+/// A query with its key.
+type Keyed = (String, Arc<Asked>);
 
 /// One message of a batch on its way.
 pub(crate) struct Message {
@@ -51,22 +46,10 @@ pub(crate) struct Message {
     call: Arc<StreamCall>,
     read: Option<pb::ReadOptions>,
     max_candidates: u32,
-    /// Those without an answer, in reverse: the next ones are at the end.
-    waiting: Vec<pb::KeyedQuery>,
+    /// Those without an answer.
+    waiting: VecDeque<Keyed>,
     /// Nothing was answered yet.
     first: bool,
-    /// The results of live sources, by encoded query. A query that is left for a later slice is not sent again.
-    remote: Mutex<BTreeMap<Vec<u8>, Vec<pb::SourceAnswer>>>,
-}
-
-/// What a slice comes to.
-struct Slice {
-    /// The queries of `answers`, for the audit log.
-    answered: Vec<pb::KeyedQuery>,
-    answers: Vec<pb::KeyedAnswer>,
-    disclosed: Vec<pb::AuditDisclosure>,
-    /// Those that there was no time or no room for.
-    left: Vec<pb::KeyedQuery>,
 }
 
 impl Message {
@@ -75,10 +58,13 @@ impl Message {
         api: Api,
         call: Arc<StreamCall>,
         (read, max_candidates): (Option<pb::ReadOptions>, u32),
-        mut queries: Vec<pb::KeyedQuery>,
+        queries: Vec<pb::KeyedQuery>,
     ) -> Self {
-        queries.reverse();
-        Self { api, call, read, max_candidates, waiting: queries, first: true, remote: Mutex::default() }
+        let keyed = |pb::KeyedQuery { key, query }| {
+            (key, Asked::new(pb::SearchRequest { query, read: read.clone(), max_candidates, ..Default::default() }))
+        };
+        let waiting = queries.into_iter().map(keyed).collect();
+        Self { api, call, read, max_candidates, waiting, first: true }
     }
 
     /// The next answers, and the rest of the message.
@@ -86,126 +72,98 @@ impl Message {
         if self.call.is_over() {
             return Err(over());
         }
-        let queries = self.waiting.split_off(self.waiting.len().saturating_sub(BATCH_SLICE_QUERIES));
-        let in_all = self.waiting.len() + queries.len();
+        let (in_all, mut work) = (self.waiting.len(), 0);
+        let fits = |(_, asked): &&Keyed| {
+            work += if asked.may_have_name() { BATCH_SLICE_NUMBERS / BATCH_SLICE_QUERIES } else { 1 };
+            work <= BATCH_SLICE_NUMBERS
+        };
+        let count = self.waiting.iter().take_while(fits).count();
+        let queries = Vec::from_iter(self.waiting.drain(..count));
         let mut call = self.call.step(&self.request(&queries));
         // The whole message counts when it comes.
         call.counts_as = if self.first { u32::try_from(in_all).unwrap_or(u32::MAX) } else { 0 };
         self.first = false;
-        let work = self.answer(&call, in_all, queries);
-        let (response, left) = self.api.step(&call, work).await?;
+        let (response, left) = self.api.step(&call, self.answer(&call, in_all, &queries)).await?;
         self.api.searches().answered_batch(&response);
-        self.waiting.extend(left);
+        left.into_iter().rev().for_each(|keyed| self.waiting.push_front(keyed));
         let rest = (!self.waiting.is_empty()).then_some(self);
         Ok((response, rest))
     }
 
-    fn request(&self, queries: &[pb::KeyedQuery]) -> pb::SearchBatchRequest {
-        pb::SearchBatchRequest { queries: queries.to_vec(), max_candidates: self.max_candidates, ..Default::default() }
+    /// For the audit log, which keeps only the key of a query that is too large.
+    fn request<'a>(&self, queries: impl IntoIterator<Item = &'a Keyed>) -> pb::SearchBatchRequest {
+        let keyed = |(key, asked): &Keyed| pb::KeyedQuery {
+            key: key.clone(),
+            query: asked.request.query.as_ref().filter(|query| query.encoded_len() <= QUERY_BYTES_MAX).cloned(),
+        };
+        let queries = queries.into_iter().map(keyed).collect();
+        pb::SearchBatchRequest { queries, max_candidates: self.max_candidates, ..Default::default() }
     }
 
     async fn answer(
         &self,
         call: &Call,
         in_all: usize,
-        queries: Vec<pb::KeyedQuery>,
-    ) -> ApiResult<(pb::SearchBatchResponse, Vec<pb::KeyedQuery>)> {
+        queries: &[Keyed],
+    ) -> ApiResult<(pb::SearchBatchResponse, Vec<Keyed>)> {
         if in_all > BATCH_QUERIES_PER_MESSAGE_MAX {
             let message = format!("a message may hold at most {BATCH_QUERIES_PER_MESSAGE_MAX} queries");
             return Err(ApiError::field("queries", "TOO_MANY", message));
         }
-        if queries.iter().any(|keyed| keyed.key.len() > QUERY_TEXT_BYTES_MAX) {
+        if queries.iter().any(|(key, _)| key.len() > QUERY_TEXT_BYTES_MAX) {
             let message = format!("must be at most {QUERY_TEXT_BYTES_MAX} bytes");
             return Err(ApiError::field("queries.key", "TOO_LONG", message));
         }
         // An empty message costs an audit record too.
         self.api.hold_back(call, if in_all == 0 { 1 } else { call.counts_as }).await?;
-        if call.accepts_age.is_some() {
-            let answer = |reading| self.answer_from(call, reading, queries.clone());
-            return Box::pin(self.api.fresh_or_older(call, self.read.as_ref(), answer)).await;
-        }
-        let reading = self.api.reading(call, self.read.as_ref()).await?;
-        self.answer_from(call, reading, queries).await
+        self.api.fresh_or_older(call, self.read.as_ref(), |reading| self.answer_from(call, reading, queries)).await
     }
 
+    /// Also returns the queries that there was no time or no room for. It answers at least one.
     async fn answer_from(
         &self,
         call: &Call,
         reading: Reading,
-        queries: Vec<pb::KeyedQuery>,
-    ) -> ApiResult<(pb::SearchBatchResponse, Vec<pb::KeyedQuery>)> {
-        let (reading, slice) = match live::applies(call, &reading) {
-            true => Box::pin(self.search_with_live_sources(call, reading, queries)).await?,
-            false => self.search_here(call, reading, queries).await?,
-        };
-        let Slice { answered, answers, disclosed, left } = slice;
-        // Logged with what was asked and answered here.
-        let answered = call.about(&self.request(&answered));
-        let answer = self.api.disclose(&answered, &reading, disclosed).await?;
-        Ok((pb::SearchBatchResponse { answer: Some(answer), answers }, left))
-    }
-
-    async fn search_here(
-        &self,
-        call: &Call,
-        reading: Reading,
-        queries: Vec<pb::KeyedQuery>,
-    ) -> ApiResult<(Reading, Slice)> {
-        let (api, max_candidates) = (self.api.clone(), self.max_candidates);
-        let work = move |state: &Reading, gone: &Gone| api.slice(state, max_candidates, queries, gone);
-        self.api.work_on(call, Class::Batch, reading, work).await
-    }
-
-    /// If the sources took so long that the local results are stale, the store is searched again.
-    async fn search_with_live_sources(
-        &self,
-        call: &Call,
-        reading: Reading,
-        mut queries: Vec<pb::KeyedQuery>,
-    ) -> ApiResult<(Reading, Slice)> {
-        let room = self.api.room_at_live_sources(call, &reading, &queries);
-        let mut left: Vec<_> = queries.drain(..queries.len().saturating_sub(room)).collect();
-        let remote = try_join_all(queries.iter().map(|keyed| self.ask_live_sources(call, &reading, keyed)));
-        let (_, mut local) = try_join(remote, self.search_here(call, reading.clone(), queries.clone())).await?;
-        if let Some(newer) = self.api.newer_after_wait(call, &local.0, self.read.as_ref()).await? {
-            local = self.search_here(call, newer, queries).await?;
+        queries: &[Keyed],
+    ) -> ApiResult<(pb::SearchBatchResponse, Vec<Keyed>)> {
+        let mut asked = Vec::from_iter(queries.iter().map(|(_, asked)| asked.clone()));
+        if live::applies(call, &reading) {
+            asked.truncate(BATCH_SLICE_QUERIES);
+            asked.truncate(self.api.room_at_live_sources(call, &reading, &asked));
         }
-        let (reading, local) = local;
-        left.extend(local.left);
-        let mut slice = Slice { answered: Vec::new(), answers: Vec::new(), disclosed: Vec::new(), left };
-        let (mut remote, mut bytes) = (self.remote.lock(), 0);
-        for (keyed, mut answer) in local.answered.into_iter().zip(local.answers) {
-            let mut results = remote.get(&keyed.encode_to_vec()).cloned().unwrap_or_default();
-            live::withdraw_unentitled(call, &reading, &mut results);
-            live::weigh_left_out(&results, &mut answer.warnings);
-            answer.sources.extend(results);
-            answer.warnings.extend(keyed.query.iter().flat_map(|it| live::not_asked::sources(call, &reading, it, &[])));
+        let (reading, mut results) = self.api.find_hits(call, reading, &asked, Lane::Batch).await?;
+        results.resize_with(queries.len(), || None);
+        let (mut answers, mut answered, mut left) = (Vec::with_capacity(queries.len()), Vec::new(), Vec::new());
+        let (mut all_disclosed, mut bytes) = (Vec::new(), 0);
+        for (keyed, result) in queries.iter().zip(results) {
+            let key = keyed.0.clone();
+            let (answer, disclosed) = match result {
+                Some(Ok(Found { sources, warnings, disclosed })) => {
+                    (pb::KeyedAnswer { key, sources, warnings, ..Default::default() }, disclosed)
+                }
+                // This query alone is refused.
+                Some(Err(error)) if error.code.row().grpc == Code::InvalidArgument => {
+                    (pb::KeyedAnswer { key, error: Some(error.detail()), ..Default::default() }, Vec::new())
+                }
+                Some(Err(error)) => return Err(error),
+                None => {
+                    left.push(keyed.clone());
+                    continue;
+                }
+            };
             bytes += answer.encoded_len();
-            // A refused query is small, and `keyed` may have lost its text.
-            if bytes > ANSWER_BYTES_MAX && !slice.answers.is_empty() && answer.error.is_none() {
-                slice.left.push(keyed);
+            if bytes > ANSWER_BYTES_MAX && !answers.is_empty() {
+                left.push(keyed.clone());
                 continue;
             }
-            slice.disclosed.extend(live::disclosures(&answer.sources));
-            slice.answers.push(answer);
-            slice.answered.push(keyed);
+            all_disclosed.extend(disclosed);
+            answers.push(answer);
+            answered.push(keyed);
         }
-        let left: Vec<_> = slice.left.iter().map(pb::KeyedQuery::encode_to_vec).collect();
-        remote.retain(|query, _| left.contains(query));
-        drop(remote);
-        Ok((reading, slice))
-    }
-
-    /// Adds the results of one query to `self.remote`. An invalid query does not leave the node.
-    async fn ask_live_sources(&self, call: &Call, reading: &Reading, keyed: &pb::KeyedQuery) -> ApiResult<()> {
-        let encoded = keyed.encode_to_vec();
-        let is_asked = self.remote.lock().contains_key(&encoded);
-        if let Some(query) = keyed.query.as_ref().filter(|query| !is_asked && parsed(reading, Some(query)).is_ok()) {
-            let results =
-                self.api.ask_live_sources(call, reading, query, &[], self.max_candidates, Lane::Batch).await?;
-            self.remote.lock().insert(encoded, results);
-        }
-        Ok(())
+        // Logged with what was asked and answered here.
+        let part = (!left.is_empty()).then(|| call.about(&self.request(answered)));
+        let answer = self.api.disclose(part.as_ref().unwrap_or(call), &reading, all_disclosed).await?;
+        Ok((pb::SearchBatchResponse { answer: Some(answer), answers }, left))
     }
 }
 
@@ -279,55 +237,5 @@ impl Api {
             tokio::time::sleep(wait.max(RETRY_AFTER_MIN)).await;
         }
         Ok(())
-    }
-
-    /// Answers to `queries`: to as many as there is time for before the state grows old, and room for in one message; to one
-    /// at least.
-    fn slice(
-        &self,
-        reading: &Reading,
-        max_candidates: u32,
-        queries: Vec<pb::KeyedQuery>,
-        gone: &Gone,
-    ) -> ApiResult<Slice> {
-        let until = Deadline::now() + PAGE_SCAN_TIME_MAX;
-        let (mut answered, mut answers, mut waiting) = (Vec::new(), Vec::new(), Vec::new());
-        for keyed in queries {
-            match parsed(reading, keyed.query.as_ref()) {
-                Ok(query) => waiting.push((keyed, query)),
-                // This query alone is refused.
-                Err(error) => {
-                    let key = keyed.key.clone();
-                    answers.push(pb::KeyedAnswer { key, error: Some(error.detail()), ..Default::default() });
-                    // Of one that is too large the audit log keeps the key alone.
-                    let query = keyed.query.filter(|query| query.encoded_len() <= QUERY_BYTES_MAX);
-                    answered.push(pb::KeyedQuery { key: keyed.key, query });
-                }
-            }
-        }
-        // Neighbours in the index one after the other: what one has read, the next finds in the cache.
-        waiting.sort_by_cached_key(|(_, query)| query.place_in_index());
-        let labels = self.labels(reading);
-        let profile = reading.rules.search_profile();
-        let mut batch = Batch::new(&*reading.handle.view, reading.normaliser, &reading.viewer, &labels, profile)?
-            .in_force(&reading.rules, reading.moment());
-        let (mut disclosed, mut left, mut bytes) = (Vec::new(), Vec::new(), 0);
-        for (keyed, mut query) in waiting {
-            gone.check()?;
-            if !answers.is_empty() && (bytes >= ANSWER_BYTES_MAX || Deadline::now() >= until) {
-                left.push(keyed);
-                continue;
-            }
-            let found = batch.search(&query, SearchLimits { max_candidates, except: None })?;
-            let interest = Interest::of_query(keyed.query.as_ref());
-            let sources = source_answers(reading, found, interest.as_ref(), &mut disclosed)?;
-            query.warnings.extend(batch.needs_second_look().map(left_out_warning));
-            let key = keyed.key.clone();
-            let answer = pb::KeyedAnswer { key, sources, warnings: query.warnings, ..Default::default() };
-            bytes += answer.encoded_len();
-            answers.push(answer);
-            answered.push(keyed);
-        }
-        Ok(Slice { answered, answers, disclosed, left })
     }
 }

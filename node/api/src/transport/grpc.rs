@@ -53,7 +53,7 @@ impl Service<http::Request<Body>> for Methods {
                 Ok(framing.streaming(method, request).await)
             }),
             // On the wire, a unary response is a stream of one message.
-            Handler::Unary(_) | Handler::One(_) => Box::pin(async move {
+            Handler::Unary(_) | Handler::Search | Handler::One(_) => Box::pin(async move {
                 Ok(framing.server_streaming(service_fn(|request| handler.start(&api, request)), request).await)
             }),
         }

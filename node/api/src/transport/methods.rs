@@ -26,6 +26,8 @@ type Started<'a, T> = BoxFuture<'a, Result<Response<T>, Status>>;
 pub enum Handler {
     /// Through the pipeline for unary calls.
     Unary(Unary),
+    /// In a group of searches.
+    Search,
     /// With its only request message.
     One(fn(&Api, Request<Bytes>) -> Started<'_, Messages>),
     /// With a stream of request messages.
@@ -36,7 +38,7 @@ impl Handler {
     /// Starts a call that has one request message.
     pub fn start<'a>(&'static self, api: &'a Api, request: Request<Bytes>) -> Started<'a, Messages> {
         match self {
-            Self::Unary(unary) if unary.operation.is::<pb::SearchRequest>() => Box::pin(async move {
+            Self::Search => Box::pin(async move {
                 let (metadata, extensions, message) = request.into_parts();
                 let response = api.search_encoded(Request::from_parts(metadata, extensions, ()), message).await?;
                 Ok(response.map(|reply| only(reply.into())))
@@ -85,6 +87,9 @@ macro_rules! serve {
 }
 
 macro_rules! handler {
+    (search, $request:ident, $reply:tt) => {
+        Handler::Search
+    };
     (unary, $request:ident, $reply:tt) => {
         Handler::Unary(Unary::of::<pb::$request>())
     };
@@ -164,13 +169,8 @@ static TOPOLOGY: Handler = Handler::One(|api, request| {
 });
 
 /// The methods of the multiplexed stream. A call names its position here.
-pub static MULTIPLEXED: LazyLock<Vec<&Unary>> = LazyLock::new(|| {
-    let unary = |method: &'static Method| match &method.handler {
-        Handler::Unary(unary) => Some(unary),
-        Handler::One(_) | Handler::Many(_) => None,
-    };
-    METHODS.iter().filter(|method| method.operation.multiplexed).filter_map(unary).collect()
-});
+pub static MULTIPLEXED: LazyLock<Vec<&Method>> =
+    LazyLock::new(|| METHODS.iter().filter(|method| method.operation.multiplexed).collect());
 
 pub fn handler(path: &str) -> Option<&'static Handler> {
     static HANDLERS: LazyLock<HashMap<&str, &Handler>> = LazyLock::new(|| {
@@ -218,6 +218,6 @@ mod tests {
                 assert_eq!(matches!(handler, Handler::Many(_)), method.is_client_streaming(), "{path}");
             }
         }
-        assert_eq!(MULTIPLEXED.len(), METHODS.iter().filter(|method| method.operation.multiplexed).count());
+        assert!(MULTIPLEXED.iter().all(|method| matches!(method.handler, Handler::Unary(_) | Handler::Search)));
     }
 }

@@ -7,6 +7,7 @@
 use std::{
     collections::{BTreeMap, VecDeque, btree_map::Entry},
     mem,
+    sync::Arc,
     time::Duration,
 };
 
@@ -19,8 +20,8 @@ use alert_runtime::{
     backend::{BoxFuture, Deadline, ForwardedCaller},
     health::Effect,
     limits::{
-        FRAME_GROUP_READS_MAX, FRAME_GROUP_WRITE_BYTES, FRAMED_REQUEST_BYTES_MAX, FRAMES_MERGED_MAX,
-        PADDED_GROUP_READS_MAX, RESULT_FRAME_BYTES, RETRY_AFTER_MIN,
+        FRAME_GROUP_BYTES, FRAMED_REQUEST_BYTES_MAX, FRAMES_MERGED_MAX, GROUP_SEARCHES_MAX, RESULT_FRAME_BYTES,
+        RETRY_AFTER_MIN,
     },
     ops::metric,
     seam::requeue,
@@ -31,16 +32,16 @@ use prost::Message;
 use tokio::{sync::mpsc, task::JoinSet};
 use tonic::{Request, Response, Status, Streaming};
 
-use super::methods::MULTIPLEXED;
+use super::methods::{Handler, MULTIPLEXED};
 use crate::{
     admission::{Now, StreamSlot},
     errors::{ApiError, ApiResult, ErrorCode, detail_of},
     pipeline::{
         api::Api,
+        arrival::Arrival,
         call::peer_of,
-        erased::Unary,
         group,
-        group::{Accepted, Finished},
+        group::{Accepted, AcceptedSearch, Finished, GroupOrigin},
         stream::AnswerStream,
         unary::{Expiring, Origin},
     },
@@ -91,11 +92,18 @@ struct CallStream {
 }
 
 /// The accepted calls whose groups are not full yet, by their ids.
-#[derive(Default)]
 struct Unstarted {
-    reads: Vec<Accepted<u64>>,
-    writes: Vec<Accepted<u64>>,
-    write_bytes: usize,
+    arrival: Arc<Arrival>,
+    quota_time: Now,
+    searches: Vec<AcceptedSearch<u64>>,
+    others: Vec<Accepted<u64>>,
+    other_bytes: usize,
+}
+
+impl Drop for CallStream {
+    fn drop(&mut self) {
+        self.in_flight.values().for_each(AbortHandle::abort);
+    }
 }
 
 impl CallStream {
@@ -181,8 +189,9 @@ impl CallStream {
 
     /// Starts the calls of a frame, and of the frames that have already arrived behind it.
     fn receive(&mut self, mut next: Option<pb::CallFrame>) -> Result<(), Status> {
-        let (arrived, quota_time) = (Deadline::now(), self.api.now());
-        let (mut unstarted, mut frames, mut calls) = (Unstarted::default(), 0, 0);
+        let (arrival, quota_time) = (Arrival::new(Deadline::now()), self.api.now());
+        let mut unstarted = Unstarted { arrival, quota_time, searches: Vec::new(), others: Vec::new(), other_bytes: 0 };
+        let (mut frames, mut calls) = (0, 0);
         loop {
             let Some(frame) = next else {
                 self.is_reading = false;
@@ -190,15 +199,15 @@ impl CallStream {
             };
             frames += 1;
             calls += frame.calls.len() as u64;
-            self.accept(frame, arrived, quota_time, &mut unstarted)?;
+            self.accept(frame, &mut unstarted)?;
             if frames == FRAMES_MERGED_MAX as u64 || !self.ready.is_empty() {
                 break;
             }
             let Some(frame) = self.frames.message().now_or_never() else { break };
             next = frame?;
         }
-        self.start(arrived, unstarted.writes);
-        self.start(arrived, unstarted.reads);
+        self.start_searches(&mut unstarted);
+        self.start_others(&mut unstarted);
         metrics::counter!(metric::MULTIPLEXED_FRAMES).increment(frames);
         metrics::counter!(metric::MULTIPLEXED_CALLS).increment(calls);
         Ok(())
@@ -208,20 +217,13 @@ impl CallStream {
     ///
     /// # Errors
     /// The frame violates the protocol, which ends the stream.
-    fn accept(
-        &mut self,
-        frame: pb::CallFrame,
-        arrived: Deadline,
-        quota_time: Now,
-        unstarted: &mut Unstarted,
-    ) -> ApiResult<()> {
+    fn accept(&mut self, frame: pb::CallFrame, unstarted: &mut Unstarted) -> ApiResult<()> {
         if frame.calls.len() > self.calls_max {
             let message = format!("{} calls in one frame; at most {} are allowed", frame.calls.len(), self.calls_max);
             return Err(ApiError::field("calls", "TOO_MANY", message));
         }
         let longest = self.api.options().deadline_max;
         let is_padded = self.api.pads(&self.peer.caller);
-        let group_max = if is_padded { PADDED_GROUP_READS_MAX } else { FRAME_GROUP_READS_MAX };
         for call in frame.calls {
             let method = self.admit(&call);
             let Entry::Vacant(place) = self.in_flight.entry(call.id) else {
@@ -237,23 +239,32 @@ impl CallStream {
                 }
             };
             let timeout = (call.timeout_us > 0).then(|| Duration::from_micros(call.timeout_us));
-            let deadline = deadline::after(arrived, timeout, longest);
-            let (trace, quota_time) = (TraceContext::from_message(&call.request), Some(quota_time));
-            let origin = Box::new(Origin { trace, quota_time, ..Origin::new(self.peer.clone(), deadline) });
-            let call = Accepted { to: call.id, method, origin, request: call.request, cancellation };
-            if call.is_read() {
-                unstarted.reads.push(call);
-                if unstarted.reads.len() == group_max {
-                    self.start(arrived, mem::take(&mut unstarted.reads));
+            let deadline = deadline::after(unstarted.arrival.at, timeout, longest);
+            let (to, trace, request) = (call.id, TraceContext::from_message(&call.request), call.request);
+            let Handler::Unary(method) = method else {
+                let (officer, accepts_age) = Default::default();
+                unstarted.searches.push(AcceptedSearch {
+                    to,
+                    request,
+                    officer,
+                    deadline,
+                    trace,
+                    accepts_age,
+                    cancellation,
+                });
+                if unstarted.searches.len() == GROUP_SEARCHES_MAX {
+                    self.start_searches(unstarted);
                 }
                 continue;
-            }
-            unstarted.write_bytes += call.request.len();
-            unstarted.writes.push(call);
-            // A write is padded from its own start, which must not depend on the writes before it.
-            if is_padded || unstarted.write_bytes >= FRAME_GROUP_WRITE_BYTES {
-                unstarted.write_bytes = 0;
-                self.start(arrived, mem::take(&mut unstarted.writes));
+            };
+            let arrival = method.operation.is_read().then(|| unstarted.arrival.clone());
+            let quota_time = Some(unstarted.quota_time);
+            let origin = Box::new(Origin { trace, arrival, quota_time, ..Origin::new(self.peer.clone(), deadline) });
+            unstarted.other_bytes += request.len();
+            unstarted.others.push(Accepted { to, method, origin, request, cancellation });
+            // A write is padded from its own start, which must not depend on the calls before it.
+            if is_padded || unstarted.other_bytes >= FRAME_GROUP_BYTES {
+                self.start_others(unstarted);
             }
         }
         frame.cancelled.iter().filter_map(|id| self.in_flight.get(id)).for_each(AbortHandle::abort);
@@ -261,7 +272,7 @@ impl CallStream {
     }
 
     /// Checks a call against the stream's terms.
-    fn admit(&self, call: &pb::FramedCall) -> ApiResult<&'static Unary> {
+    fn admit(&self, call: &pb::FramedCall) -> ApiResult<&'static Handler> {
         if self.is_stopping {
             return Err(ApiError::plain(ErrorCode::Stopping));
         }
@@ -276,16 +287,27 @@ impl CallStream {
             return Err(ApiError::field("calls.request", "TOO_LARGE", message));
         }
         let unknown = || ApiError::field("calls.method", "OUT_OF_RANGE", "is not a position in the stream's terms");
-        MULTIPLEXED.get(call.method as usize).copied().ok_or_else(unknown)
+        MULTIPLEXED.get(call.method as usize).map(|method| &method.handler).ok_or_else(unknown)
     }
 
-    fn start(&mut self, arrived: Deadline, calls: Vec<Accepted<u64>>) {
-        if calls.is_empty() {
-            return;
-        }
+    fn deliver(&self) -> impl Fn(Vec<Finished<u64>>) + use<> {
         let results = self.results.clone();
         // Sending fails only if the stream has ended.
-        self.groups.spawn(group::run(self.api.clone(), arrived, calls, move |finished| drop(results.send(finished))));
+        move |finished| drop(results.send(finished))
+    }
+
+    fn start_searches(&mut self, Unstarted { arrival, quota_time, searches, .. }: &mut Unstarted) {
+        if !searches.is_empty() {
+            let origin = GroupOrigin { peer: self.peer.clone(), arrival: arrival.clone(), quota_time: *quota_time };
+            self.groups.spawn(self.api.clone().search_group(origin, mem::take(searches), self.deliver()));
+        }
+    }
+
+    fn start_others(&mut self, Unstarted { arrival, others, other_bytes, .. }: &mut Unstarted) {
+        if !others.is_empty() {
+            *other_bytes = 0;
+            self.groups.spawn(group::run(self.api.clone(), arrival.at, mem::take(others), self.deliver()));
+        }
     }
 }
 

@@ -1,10 +1,15 @@
-//! Unary searches that arrive together. Time is virtual, and one thread runs all tasks, so they form one group.
+//! Unary searches that arrive together. Time is virtual, and one thread runs all tasks, so each caller's form one
+//! group.
 
-use std::{sync::atomic::Ordering, time::Duration};
+use std::{
+    collections::BTreeSet,
+    sync::{Arc, atomic::Ordering},
+    time::Duration,
+};
 
-use alert_api::Class;
-use alert_proto::Gap;
-use alert_runtime::backend::Level;
+use alert_api::{ApiError, ApiResult, Class, ErrorCode, OfficerPolicy, Verified};
+use alert_proto::{Gap, OlderData};
+use alert_runtime::backend::{BoxFuture, Level};
 use futures::future::join_all;
 use tokio::time::{Instant, sleep, timeout};
 use tonic::Request;
@@ -51,12 +56,16 @@ async fn searches_share_a_snapshot_and_each_keeps_its_rights_result_and_audit_re
         together(&world, vec![by(nca()), by(open()), (nca(), unknown), operator, by(nca()), by(open())]).await;
     let found = Vec::from_iter(answers.iter().map(found));
     assert_eq!(found, ["1", "0", "UNKNOWN_CODE", "NOT_PERMITTED", "1", "0"]);
-    assert_eq!(*world.store.levels.lock(), [Level::Bounded(Duration::from_secs(1))]);
+    assert_eq!(
+        *world.store.levels.lock(),
+        [Level::Bounded(Duration::from_secs(1)); 3],
+        "one for each caller and purpose"
+    );
     world.audit.outcomes(answers.len()).await;
     let entries = world.audit.entries.lock().clone();
     let served = entries.iter().filter(|it| it.outcome == tonic::Code::Ok);
     let disclosed = Vec::from_iter(served.map(|it| (it.caller.role, it.disclosed.len())));
-    assert_eq!(disclosed, [(Role::Bureau, 1), (Role::Search, 0), (Role::Bureau, 1), (Role::Search, 0)]);
+    assert_eq!(disclosed, [(Role::Bureau, 1), (Role::Bureau, 1), (Role::Search, 0), (Role::Search, 0)]);
 }
 
 #[tokio::test(start_paused = true)]
@@ -86,6 +95,66 @@ async fn a_partner_shares_nothing_with_other_callers() {
     let tokens = Vec::from_iter(answers.into_iter().map(|it| it.unwrap().into_inner().answer.unwrap().token));
     assert!(tokens[0] == tokens[2] && tokens[0] != tokens[1]);
     assert_eq!(world.store.levels.lock().len(), 2);
+}
+
+#[tokio::test(start_paused = true)]
+async fn searches_of_a_partner_or_for_older_data_form_groups_with_one_audit_frame() {
+    let world = World::new();
+    world.run(nca(), alert_core::state::command::Command::Enable { level: alert_core::state::COMMAND_LEVEL });
+    world.agree("fr-1");
+    let abroad = || (partner(), Request::new(search(under("fr-1"))));
+    let older = || {
+        let (caller, mut request) = by(nca());
+        request.metadata_mut().insert(OlderData::HEADER, 60.into());
+        (caller, request)
+    };
+    let answers = together(&world, vec![abroad(), older(), abroad(), older(), abroad()]).await;
+    let receipts = BTreeSet::from_iter(answers.into_iter().map(|it| it.unwrap().into_inner().answer.unwrap().receipt));
+    assert_eq!(receipts.len(), 5);
+    assert_eq!(*world.audit.groups.lock(), [2, 3], "the partner's waits for its padding");
+}
+
+#[tokio::test(start_paused = true)]
+async fn officers_with_tokens_share_a_group_and_a_slow_or_bad_token_affects_only_its_search() {
+    struct ByName;
+    impl OfficerPolicy for ByName {
+        fn verify<'a>(&'a self, _: &'a Caller, token: &'a str) -> BoxFuture<'a, ApiResult<Option<Verified>>> {
+            Box::pin(async move {
+                match token {
+                    "bad" => return Err(ApiError::plain(ErrorCode::OfficerUnverified)),
+                    "slow" => sleep(Duration::from_secs(1)).await,
+                    _ => {}
+                }
+                Ok(Some(Verified { name: token.into(), by: format!("issuer-of-{token}"), ..Default::default() }))
+            })
+        }
+
+        fn guards_reviews(&self) -> bool {
+            false
+        }
+    }
+    let world = World::new();
+    world.run(nca(), alert_core::state::command::Command::Enable { level: alert_core::state::COMMAND_LEVEL });
+    world.api.officer_policy().get_or_init(|| Arc::new(ByName));
+    let signed = ["slow", "a", "bad", "b"].map(|token| {
+        let (caller, mut request) = by(nca());
+        request.metadata_mut().insert("authorization", format!("Bearer {token}").parse().unwrap());
+        (caller, request)
+    });
+    let answers = together(&world, signed.into()).await;
+    assert_eq!(Vec::from_iter(answers.iter().map(found)), ["0", "0", "OFFICER_UNVERIFIED", "0"]);
+    assert_eq!(*world.audit.groups.lock(), [2, 1]);
+    let entries = world.audit.entries.lock().clone();
+    let served = Vec::from_iter(entries.iter().filter(|it| it.outcome == tonic::Code::Ok));
+    assert!(served.iter().map(|it| &it.officer_verified_by).eq(["issuer-of-a", "issuer-of-b", "issuer-of-slow"]));
+    assert_ne!(served[0].context.officer_ref, served[1].context.officer_ref);
+}
+
+#[tokio::test(start_paused = true)]
+async fn no_group_frame_is_written_while_the_feature_version_is_held() {
+    let world = World::new();
+    together(&world, vec![by(nca()), by(nca())]).await.into_iter().for_each(|answer| drop(answer.unwrap()));
+    assert_eq!((world.audit.entries.lock().len(), world.audit.groups.lock().len()), (2, 0));
 }
 
 #[tokio::test(start_paused = true)]

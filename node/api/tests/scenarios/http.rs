@@ -135,6 +135,14 @@ fn batch(queries: usize) -> pb::SearchBatchRequest {
     pb::SearchBatchRequest { context: context(), queries: (0..queries).map(keyed).collect(), ..Default::default() }
 }
 
+/// A hundred queries that also have a name, and so take several slices.
+fn batch_in_parts() -> pb::SearchBatchRequest {
+    let mut request = batch(100);
+    let queries = request.queries.iter_mut().filter_map(|it| it.query.as_mut());
+    queries.for_each(|query| query.person = pb::Query::person("Nell Ashgrove").person);
+    request
+}
+
 /// The results of a batch, in the order of their keys.
 fn answers(body: &Value) -> Vec<&Value> {
     let parts = body["parts"].as_array().unwrap();
@@ -340,7 +348,7 @@ async fn a_batch_that_fails_after_its_first_part_gives_each_remaining_query_the_
     world.create(1, "arrest");
     let port = Port::of(&world);
     *world.audit.capacity.lock() = Some(1);
-    let response = port.start(nca(), post("/v1/search/batch"), json_of(&batch(100)).to_string()).await;
+    let response = port.start(nca(), post("/v1/search/batch"), json_of(&batch_in_parts()).to_string()).await;
     let body = Reply::read(response).await.ok();
     let answers = answers(&body);
     let (failed, searched): (Vec<&Value>, Vec<&Value>) = answers.iter().partition(|answer| answer["error"].is_object());
@@ -392,7 +400,7 @@ async fn a_batch_whose_caller_stops_reading_is_aborted() {
     let port = Port::of(&world);
     let (mut stalled, server) = duplex(1024);
     port.connect.send(accepted(nca(), server)).unwrap();
-    let body = json_of(&batch(100)).to_string();
+    let body = json_of(&batch_in_parts()).to_string();
     let head = HEAD.replace("search", "search/batch").replace("length: 2", &format!("length: {}", body.len()));
     stalled.write_all(format!("{head}{body}").as_bytes()).await.unwrap();
     stalled.read_u8().await.unwrap();

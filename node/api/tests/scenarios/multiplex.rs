@@ -9,20 +9,18 @@ use std::{
     time::Duration,
 };
 
-use alert_api::{AdmissionLimits, ApiOptions, Call, Class, Frame, detail_of};
+use alert_api::{AdmissionLimits, ApiOptions, Class, detail_of};
 use alert_core::{
     alert::Caller,
-    operations::Declared,
     pb,
     pb::{multiplex_service_client::MultiplexServiceClient, search_service_client::SearchServiceClient},
 };
 use alert_proto::Unary;
 use alert_runtime::{
-    backend::{ForwardedCaller, Level},
+    backend::Level,
     health::Condition,
-    limits::{ANSWER_STEP, CALL_FRAME_BYTES_MAX, FRAME_GROUP_READS_MAX, FRAMED_REQUEST_BYTES_MAX, RESULT_FRAME_BYTES},
+    limits::{ANSWER_STEP, CALL_FRAME_BYTES_MAX, FRAMED_REQUEST_BYTES_MAX, GROUP_SEARCHES_MAX, RESULT_FRAME_BYTES},
 };
-use futures::FutureExt;
 use hyper_util::rt::TokioIo;
 use prost::Message;
 use tokio::{
@@ -228,11 +226,24 @@ async fn a_frame_shares_one_snapshot_and_token_for_each_level_and_the_next_frame
 #[tokio::test(start_paused = true)]
 async fn a_call_outlasts_the_shared_read_of_a_call_with_less_time() {
     let world = World::new();
-    let (now, second) = (Instant::now(), Duration::from_secs(1));
-    let frame = Frame::new(now, now + second);
-    // The fake store waits for this level until the deadline.
-    let read = |deadline| frame.read(&world.api, Level::Session { revision: 1000 }, deadline).map(|_| now.elapsed());
-    assert_eq!(tokio::join!(read(now + second), read(now + 3 * second)), (second, 3 * second));
+    let (mut client, began) = (Client::of(&world, nca()).await, Instant::now());
+    let call = |seconds| pb::FramedCall { timeout_us: seconds * 1_000_000, ..client.call(seconds, &slow(&world)) };
+    client.send([call(3), call(1)]);
+    for seconds in [1, 3] {
+        assert!(client.results(1).await.contains_key(&seconds));
+        assert_eq!(began.elapsed().as_secs_f64().round(), seconds as f64);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_cancelled_search_leaves_its_group_and_the_others_are_answered() {
+    let world = World::new();
+    world.agree("fr-1");
+    let mut client = Client::of(&world, partner()).await;
+    client.send((1..=3).map(|id| client.call(id, &search(under("fr-1")))));
+    sleep(ANSWER_STEP / 5).await;
+    client.cancel(&[2]);
+    assert_eq!(client.outcomes(3).await, "1 Ok, 2 Cancelled, 3 Ok");
 }
 
 #[tokio::test(start_paused = true)]
@@ -337,14 +348,6 @@ async fn every_result_for_a_partner_is_padded_from_the_arrival_of_its_frame() {
         let outcome = client.outcomes(1).await;
         assert!((ANSWER_STEP..ANSWER_STEP * 2).contains(&began.elapsed()), "{outcome}: {:?}", began.elapsed());
     }
-
-    // A call that starts late, behind other calls of its frame, leaves with them.
-    let arrived = Instant::now();
-    sleep(ANSWER_STEP / 2).await;
-    let peer = ForwardedCaller { caller: partner(), certificate_serial: String::new() };
-    let mut call = Call::enter(pb::SearchRequest::OPERATION, peer, arrived, &mut search(under("fr-1"))).unwrap();
-    call.frame = Some(Arc::new(Frame::new(arrived, arrived)));
-    assert_eq!(call.next_step(), arrived + ANSWER_STEP);
 }
 
 /// Two searches of a partner, at different levels so that each reads the store.
@@ -387,9 +390,9 @@ async fn retry_after_does_not_depend_on_how_long_the_earlier_calls_of_the_frame_
     let world = World::with(ApiOptions { admission, ..ApiOptions::default() });
     let mut client = Client::of(&world, nca()).await;
     *world.store.read_takes_ms.lock() = 3;
-    let reads = (0..=FRAME_GROUP_READS_MAX as u64).map(|id| client.call(id, &search(context())));
+    let reads = (0..=GROUP_SEARCHES_MAX as u64).map(|id| client.call(id, &search(context())));
     client.send(reads.chain([client.call(1000, &create(1, 1))]));
-    for result in client.results(FRAME_GROUP_READS_MAX + 2).await.values().skip(1) {
+    for result in client.results(GROUP_SEARCHES_MAX + 2).await.values().skip(1) {
         assert_eq!(retry_after(result), second, "call {}", result.id);
     }
 }

@@ -14,7 +14,7 @@ macro_rules! operation_table {
     ($generate:ident) => {
         $generate! {
             SearchService {
-                Search(SearchRequest) -> SearchResponse = unary,
+                Search(SearchRequest) -> SearchResponse = search,
                     "search", BoundedRead, READERS, "/v1/search" [search, multiplexed];
                 SearchBatch([SearchBatchRequest]) -> [SearchBatchResponse] = batch_stream,
                     "search-batch", BoundedRead, READERS, "/v1/search/batch" [search];

@@ -58,6 +58,11 @@ impl Trace {
         }
     }
 
+    /// True if the span is exported.
+    pub fn is_recording(&self) -> bool {
+        self.span.is_some()
+    }
+
     /// The parent for work on another node.
     pub fn context(&self) -> Option<TraceContext> {
         self.context

@@ -21,7 +21,6 @@ use alert_core::{
     alert::{Gate, Passage, rules::lists, validate::split_remote_id},
     pb,
 };
-pub(super) use search::{disclosures, weigh_left_out, withdraw_unentitled};
 
 use crate::pipeline::{call::Call, read::Reading};
 

@@ -211,9 +211,7 @@ impl Api {
         if is_fresh || reading.level == pb::ReadLevel::Local || reading.handle.without_quorum {
             return Ok(None);
         }
-        // This call has no frame, whose shared snapshot would be just as stale.
-        let alone = call.about(&pb::SearchRequest::default());
-        let mut newer = self.reading_on(&alone, options).await?;
+        let mut newer = self.reading_on(call, options).await?;
         if !newer.handle.without_quorum {
             // A later state of this node satisfies the level that the earlier one did.
             newer.level = reading.level;

@@ -1,5 +1,7 @@
 //! A search that asks live sources in parallel with the local store.
 
+use std::sync::Arc;
+
 use alert_core::{
     alert::{Passage, time::from_ms},
     pb,
@@ -16,52 +18,50 @@ use crate::{
         link::{Failure, Lane},
     },
     pipeline::{api::Api, call::Call, read::Reading},
-    services::search::{left_out_warning, parsed, today},
+    services::{
+        find::{Asked, Results},
+        search::{left_out_warning, parsed, today},
+    },
 };
 
 impl Api {
-    /// Answers a search. If the sources took so long that the local result is stale, the store is searched again.
-    pub(crate) async fn search_with_live_sources(
+    /// [`Api::find`] with live sources. If they took so long that the local results are stale, the store is searched
+    /// again.
+    pub(crate) async fn find_with_live_sources(
         &self,
         call: &Call,
-        request: &pb::SearchRequest,
         reading: Reading,
-    ) -> ApiResult<pb::SearchResponse> {
-        let remote = async {
-            // An invalid query does not leave the node.
-            parsed(&reading, request.query.as_ref())?;
-            let query = request.query.clone().unwrap_or_default();
-            self.ask_live_sources(call, &reading, &query, &request.sources, request.max_candidates, Lane::Single).await
-        };
-        let (mut remote, mut local) = try_join(remote, self.search_here(call, request, reading.clone())).await?;
-        if let Some(newer) = self.newer_after_wait(call, &local.reading, request.read.as_ref()).await? {
-            local = self.search_here(call, request, newer).await?;
+        asked: &[Arc<Asked>],
+        lane: Lane,
+    ) -> ApiResult<(Reading, Results)> {
+        let remote = try_join_all(asked.iter().map(|search| self.ask_live_sources(call, &reading, search, lane)));
+        let (_, mut local) = try_join(remote, self.find_here(call, reading.clone(), asked, lane)).await?;
+        let options = asked.first().and_then(|search| search.request.read.as_ref());
+        if let Some(newer) = self.newer_after_wait(call, &local.0, options).await? {
+            local = self.find_here(call, newer, asked, lane).await?;
         }
-        withdraw_unentitled(call, &local.reading, &mut remote);
-        local.disclosed.extend(disclosures(&remote));
-        // The local search reports every other name in the request as "not entitled".
-        local.sources.retain(|source| {
-            source.status() != pb::SourceStatus::NotEntitled
-                || !remote.iter().any(|asked| asked.source.eq_ignore_ascii_case(&source.source))
-        });
-        weigh_left_out(&remote, &mut local.warnings);
-        local.sources.extend(remote);
-        local
-            .warnings
-            .extend(request.query.iter().flat_map(|it| not_asked::sources(call, &reading, it, &request.sources)));
-        let answer = self.disclose(call, &local.reading, local.disclosed).await?;
-        Ok(pb::SearchResponse {
-            answer: Some(answer),
-            sources: local.sources,
-            warnings: local.warnings,
-            ..Default::default()
-        })
+        let (reading, mut results) = local;
+        for (search, result) in asked.iter().zip(&mut results) {
+            let (Some(Ok(found)), Some(query)) = (result, &search.request.query) else { continue };
+            let mut remote = search.remote.get().cloned().unwrap_or_default();
+            withdraw_unentitled(call, &reading, &mut remote);
+            found.disclosed.extend(disclosures(&remote));
+            // The local search reports every other name in the request as "not entitled".
+            found.sources.retain(|source| {
+                source.status() != pb::SourceStatus::NotEntitled
+                    || !remote.iter().any(|asked| asked.source.eq_ignore_ascii_case(&source.source))
+            });
+            weigh_left_out(&remote, &mut found.warnings);
+            found.sources.extend(remote);
+            found.warnings.extend(not_asked::sources(call, &reading, query, &search.request.sources));
+        }
+        Ok((reading, results))
     }
 
     /// How many queries of a batch the quotas of the caller's sources have room for now.
-    pub(crate) fn room_at_live_sources(&self, call: &Call, reading: &Reading, queries: &[pb::KeyedQuery]) -> usize {
+    pub(crate) fn room_at_live_sources(&self, call: &Call, reading: &Reading, asked: &[Arc<Asked>]) -> usize {
         let is_asked =
-            |source| queries.iter().flat_map(|it| &it.query).any(|it| query::for_source(it, source).is_some());
+            |source| asked.iter().flat_map(|it| &it.request.query).any(|it| query::for_source(it, source).is_some());
         let open = entitled(call, reading)
             .into_iter()
             .filter(|source| passage(reading, source) == Passage::Open && is_asked(*source));
@@ -69,17 +69,13 @@ impl Api {
         links.map(|link| link.pacer.lock().room(Deadline::now())).min().unwrap_or(usize::MAX)
     }
 
-    /// One result for each source that the caller may ask this valid query. `named` restricts them unless it is empty.
-    pub(crate) async fn ask_live_sources(
-        &self,
-        call: &Call,
-        reading: &Reading,
-        query: &pb::Query,
-        named: &[String],
-        max_candidates: u32,
-        lane: Lane,
-    ) -> ApiResult<Vec<pb::SourceAnswer>> {
-        let max_candidates = match max_candidates {
+    /// Sets [`Asked::remote`] to one result for each source that the caller may ask and the request does not exclude. An
+    /// invalid query does not leave the node.
+    async fn ask_live_sources(&self, call: &Call, reading: &Reading, search: &Asked, lane: Lane) -> ApiResult<()> {
+        let pb::SearchRequest { query, sources: named, max_candidates, .. } = &search.request;
+        let is_due = |query: &&pb::Query| search.remote.get().is_none() && parsed(reading, Some(query)).is_ok();
+        let Some(query) = query.as_ref().filter(is_due) else { return Ok(()) };
+        let max_candidates = match *max_candidates {
             0 => reading.rules.search_profile().max_candidates,
             asked => asked,
         };
@@ -93,7 +89,9 @@ impl Api {
                 asking.push(ask_each_reading(relay, query, max_candidates.min(CANDIDATES_MAX), lane));
             }
         }
-        try_join_all(asking).await
+        let results = try_join_all(asking).await?;
+        search.remote.get_or_init(|| results);
+        Ok(())
     }
 }
 
@@ -144,7 +142,7 @@ fn without_candidates(source: &str, status: pb::SourceStatus, reading: &Reading)
 }
 
 /// Empties the results of sources that were removed or closed to the caller while they were being asked.
-pub fn withdraw_unentitled(call: &Call, reading: &Reading, answers: &mut [pb::SourceAnswer]) {
+fn withdraw_unentitled(call: &Call, reading: &Reading, answers: &mut [pb::SourceAnswer]) {
     let entitled = entitled(call, reading);
     for answer in answers {
         match entitled.iter().find(|source| source.name == answer.source).map(|source| passage(reading, source)) {
@@ -159,7 +157,7 @@ pub fn withdraw_unentitled(call: &Call, reading: &Reading, answers: &mut [pb::So
 }
 
 /// A live source states no weights, so every person that it left out is worth a second look.
-pub fn weigh_left_out(remote: &[pb::SourceAnswer], warnings: &mut Vec<pb::Fault>) {
+fn weigh_left_out(remote: &[pb::SourceAnswer], warnings: &mut Vec<pb::Fault>) {
     if remote.iter().any(|source| source.coincidences > 0) {
         warnings.retain(|it| ![Findings::SECOND_LOOK, Findings::CHANCE_NAMESAKES].contains(&it.code.as_str()));
         warnings.push(left_out_warning(true));
@@ -167,7 +165,7 @@ pub fn weigh_left_out(remote: &[pb::SourceAnswer], warnings: &mut Vec<pb::Fault>
 }
 
 /// The candidates of these results, for the audit log.
-pub fn disclosures(answers: &[pb::SourceAnswer]) -> impl Iterator<Item = pb::AuditDisclosure> {
+fn disclosures(answers: &[pb::SourceAnswer]) -> impl Iterator<Item = pb::AuditDisclosure> {
     answers.iter().flat_map(|answer| &answer.candidates).map(|candidate| pb::AuditDisclosure {
         alert_id: candidate.alert_id.clone(),
         version: candidate.version,

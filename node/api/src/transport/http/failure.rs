@@ -1,6 +1,6 @@
 //! Error responses: an HTTP status, and `{"error": ErrorDetail}` as the body.
 
-use std::{sync::LazyLock, time::Duration};
+use std::time::Duration;
 
 use alert_core::pb;
 use alert_runtime::{limits::HTTP_BODY_TIMEOUT, ops::metric};
@@ -8,7 +8,7 @@ use http::{Response, StatusCode, header};
 use prost::Message;
 use tonic::{Code, Status, body::Body};
 
-use super::{json, transcode::response, writer::Writer};
+use super::{json, transcode::response};
 use crate::{
     errors::{ApiError, ErrorCode, detail_of, fault, grpc_name},
     request::peer::Peer,
@@ -68,9 +68,8 @@ impl From<Box<ApiError>> for Failure {
 
 impl Failure {
     pub fn respond(self, peer: &Peer) -> Response<Body> {
-        static WRITER: LazyLock<Writer> = LazyLock::new(|| Writer::new(json::message("ErrorDetail")));
         self.observe(peer);
-        let detail = WRITER.encode(&self.detail.encode_to_vec());
+        let detail = json::encode("ErrorDetail", &self.detail.encode_to_vec());
         let detail = detail.unwrap_or_else(|_| br#"{"code":"INTERNAL","maybeApplied":true}"#.into());
         let mut response = response([br#"{"error":"#, detail.as_slice(), b"}\n"].concat());
         *response.status_mut() = self.status;

@@ -1,15 +1,17 @@
-//! Reads requests in the protobuf JSON mapping.
+//! Reads requests and writes responses in the protobuf JSON mapping.
 
 pub use alert_proto::json::CONTRACT;
-use alert_proto::json::{Values, transcode};
+use alert_proto::json::{Defaults, Values, Writer, transcode};
 use alert_runtime::limits::JSON_ENTRIES_MAX;
 use prost_reflect::MessageDescriptor;
 
 use crate::errors::{ApiError, ApiResult};
 
+const PUBLISHED: &str = "published messages are never removed";
+
 /// The descriptor of a message of the package `alertstore.v1`.
 pub fn message(name: &str) -> MessageDescriptor {
-    CONTRACT.get_message_by_name(&format!("alertstore.v1.{name}")).expect("published messages are never removed")
+    CONTRACT.get_message_by_name(&format!("alertstore.v1.{name}")).expect(PUBLISHED)
 }
 
 /// Converts a request body to protobuf.
@@ -22,6 +24,13 @@ pub fn decode(descriptor: MessageDescriptor, json: &[u8]) -> ApiResult<Vec<u8>> 
     })
 }
 
+/// Converts the encoded message `name` to a response body, with its default values.
+pub fn encode(name: &str, message: &[u8]) -> ApiResult<Vec<u8>> {
+    let (writer, mut json) = (Writer::of(name).expect(PUBLISHED), Vec::with_capacity(512 + 2 * message.len()));
+    serde_json::to_writer(&mut json, &writer.json(message, Defaults::Written)).map_err(ApiError::internal)?;
+    Ok(json)
+}
+
 #[cfg(test)]
 mod tests {
     use alert_core::pb;
@@ -30,14 +39,30 @@ mod tests {
     use prost_reflect::FieldDescriptor;
 
     use super::*;
-    use crate::transport::http::writer::Writer;
 
     #[test]
     fn a_record_can_be_sent_back_as_it_was_received() {
         let protobuf = person(1, "arrest").encode_to_vec();
-        let json = Writer::new(message("Alert")).encode(&protobuf).unwrap();
+        let json = encode("Alert", &protobuf).unwrap();
         let returned = decode(message("Alert"), &json).unwrap();
         assert_eq!(pb::Alert::decode(returned.as_slice()).unwrap(), person(1, "arrest"));
+    }
+
+    #[test]
+    fn a_node_without_a_quorum_never_says_no_hit() {
+        let encode = |name, bytes: Vec<u8>| -> serde_json::Value {
+            serde_json::from_slice(&encode(name, &bytes).unwrap()).unwrap()
+        };
+        for (without_quorum, verdict) in [(false, "NO_HIT"), (true, "NOT_FULLY_SEARCHED")] {
+            let answer = Some(pb::AnswerContext { without_quorum, ..Default::default() });
+            let sources = vec![pb::SourceAnswer { status: pb::SourceStatus::Complete.into(), ..Default::default() }];
+            let one = pb::SearchResponse { answer: answer.clone(), sources: sources.clone(), ..Default::default() };
+            assert_eq!(encode("SearchResponse", alert_proto::encode(one))["verdict"], verdict);
+            let answers = vec![pb::KeyedAnswer { sources, ..Default::default() }, pb::KeyedAnswer::default()];
+            let batch = encode("SearchBatchResponse", alert_proto::encode(pb::SearchBatchResponse { answer, answers }));
+            assert_eq!(batch["answers"][0]["verdict"], verdict);
+            assert_eq!(batch["answers"][1]["reasons"][0], "no source was searched");
+        }
     }
 
     #[test]

@@ -13,6 +13,5 @@ mod router;
 pub(crate) mod routes;
 mod server;
 pub(crate) mod transcode;
-pub(crate) mod writer;
 
 pub use server::serve;

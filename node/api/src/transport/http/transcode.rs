@@ -15,7 +15,7 @@ use http_body_util::Full;
 use prost_reflect::MessageDescriptor;
 use tonic::{Request, Status, body::Body};
 
-use super::{batch, failure::Failure, json, routes::Route, writer::Writer};
+use super::{batch, failure::Failure, json, routes::Route};
 use crate::{
     admission::{Account, Class},
     errors::{ApiError, ApiResult},
@@ -32,7 +32,7 @@ pub struct Transcoder {
     api: Api,
     route: &'static Route,
     input: MessageDescriptor,
-    writer: Writer,
+    output: MessageDescriptor,
     /// The response is the first message of a stream.
     is_page: bool,
 }
@@ -45,7 +45,7 @@ impl Transcoder {
     pub fn new(api: Api, route: &'static Route) -> Self {
         let method = route.method();
         let is_page = method.is_server_streaming() && !route.is_batch();
-        Self { api, route, input: method.input(), writer: Writer::new(method.output()), is_page }
+        Self { api, route, input: method.input(), output: method.output(), is_page }
     }
 
     /// Dropping the future cancels the call, as when a gRPC client disconnects.
@@ -105,10 +105,10 @@ impl Transcoder {
     /// Converts a response message to JSON.
     pub async fn encode(self: &Arc<Self>, message: Vec<u8>) -> Result<Vec<u8>, Failure> {
         let json = if message.len() <= JSON_INLINE_BYTES_MAX {
-            self.writer.encode(&message)
+            json::encode(self.output.name(), &message)
         } else {
             let this = self.clone();
-            self.api.host().run(Lane::Read, move || this.writer.encode(&message)).await
+            self.api.host().run(Lane::Read, move || json::encode(this.output.name(), &message)).await
         };
         json.map_err(|error| self.lost(error))
     }

@@ -3,12 +3,13 @@
 
 use std::{fs::File, sync::LazyLock};
 
-use alert_api::http::{ROUTES, Writer, message};
+use alert_api::http::{ROUTES, message};
 use alert_core::pb;
+use alert_proto::json::{CONTRACT, Defaults, Writer};
 use boon::{Compiler, Schemas};
 use flate2::read::GzDecoder;
 use prost::Message;
-use prost_reflect::{DynamicMessage, Kind, MessageDescriptor, Value as Field};
+use prost_reflect::{DynamicMessage, Kind, MessageDescriptor, SerializeOptions, Value as Field};
 use serde_json::{Value, json};
 
 const RELEASE: &str = "0.5.0";
@@ -90,18 +91,42 @@ fn samples(descriptor: &MessageDescriptor) -> Vec<DynamicMessage> {
 }
 
 fn encoded_samples(descriptor: MessageDescriptor) -> impl Iterator<Item = Value> {
-    let writer = Writer::new(descriptor.clone());
+    let writer = Writer::of(descriptor.name()).unwrap();
     samples(&descriptor).into_iter().map(move |message| {
         let sent = match descriptor.name() {
             "SearchResponse" => alert_proto::encode(message.transcode_to::<pb::SearchResponse>().unwrap()),
             "SearchBatchResponse" => alert_proto::encode(message.transcode_to::<pb::SearchBatchResponse>().unwrap()),
             _ => message.encode_to_vec(),
         };
-        let json = writer.encode(&sent).unwrap();
-        let reflected = Writer::Reflected(descriptor.clone()).encode(&sent).unwrap();
-        assert_eq!(str::from_utf8(&json), str::from_utf8(&reflected));
-        serde_json::from_slice(&json).unwrap()
+        serde_json::to_value(writer.json(&sent, Defaults::Written)).unwrap()
     })
+}
+
+#[test]
+fn the_json_writer_agrees_with_prost_reflect_on_every_field_of_the_contract() {
+    for descriptor in CONTRACT.all_messages().filter(|it| !it.is_map_entry()) {
+        let Some(name) = descriptor.full_name().strip_prefix("alertstore.v1.") else { continue };
+        let writer = Writer::of(name).unwrap();
+        for message in samples(&descriptor) {
+            let sent = message.encode_to_vec();
+            for defaults in [Defaults::Written, Defaults::Omitted] {
+                let options = SerializeOptions::new().skip_default_fields(defaults == Defaults::Omitted);
+                let mut expected = Vec::new();
+                message.serialize_with_options(&mut serde_json::Serializer::new(&mut expected), &options).unwrap();
+                let json = serde_json::to_string(&writer.json(&sent, defaults)).unwrap();
+                assert_eq!(json, str::from_utf8(&expected).unwrap(), "{name}");
+            }
+        }
+    }
+}
+
+#[test]
+fn the_json_writer_refuses_bytes_of_another_type() {
+    let write = |bytes: &[u8]| serde_json::to_string(&Writer::of("Code").unwrap().json(bytes, Defaults::Omitted)).ok();
+    assert_eq!(write(b"\x0a\x01a\x78\x01").as_deref(), Some(r#"{"list":"a"}"#), "an unknown field is skipped");
+    for malformed in [&b"\x08\x01"[..], b"\x0a\x05a", b"\x0a\x01\xff"] {
+        assert_eq!(write(malformed), None);
+    }
 }
 
 #[test]
