@@ -9,7 +9,7 @@ use alert_runtime::backend::{Deadline, ForwardedCaller};
 use bytes::Bytes;
 use futures::{
     FutureExt, StreamExt,
-    future::{AbortRegistration, Abortable, Aborted},
+    future::{AbortRegistration, Abortable, Aborted, Pending},
     stream::FuturesUnordered,
 };
 use tonic::{Code, Status};
@@ -43,7 +43,8 @@ pub struct AcceptedSearch<To> {
     pub deadline: Deadline,
     pub trace: Option<TraceContext>,
     pub accepts_age: Option<Duration>,
-    pub cancellation: AbortRegistration,
+    /// It ends when the caller cancels the search.
+    pub cancellation: Abortable<Pending<()>>,
 }
 
 /// What the searches of a group have in common. They are one caller's, so their time reveals nothing about others.

@@ -37,6 +37,8 @@ use crate::{
     services::live,
 };
 
+const SMALL_QUERY_BYTES: usize = 1024;
+
 /// A query with its key.
 type Keyed = (String, Arc<Asked>);
 
@@ -73,8 +75,10 @@ impl Message {
             return Err(over());
         }
         let (in_all, mut work) = (self.waiting.len(), 0);
-        let fits = |(_, asked): &&Keyed| {
-            work += if asked.may_have_name() { BATCH_SLICE_NUMBERS / BATCH_SLICE_QUERIES } else { 1 };
+        let fits = |(key, asked): &&Keyed| {
+            // Long queries count like names, so that the audit log keeps the whole slice instead of its hash.
+            let is_small = key.len() + asked.request.encoded_len() <= SMALL_QUERY_BYTES && !asked.may_have_name();
+            work += if is_small { 1 } else { BATCH_SLICE_NUMBERS / BATCH_SLICE_QUERIES };
             work <= BATCH_SLICE_NUMBERS
         };
         let count = self.waiting.iter().take_while(fits).count();

@@ -8,7 +8,7 @@ use alert_runtime::{backend::Deadline, ops::trace::Trace};
 use bytes::Bytes;
 use futures::{
     StreamExt,
-    future::{AbortHandle, Abortable, pending},
+    future::{AbortHandle, abortable, pending},
     stream::FuturesUnordered,
 };
 use prost::Message as _;
@@ -53,7 +53,7 @@ impl Api {
             .map_err(Status::from)
             .inspect_err(|status| observe::call(SEARCH, Some(status), Default::default()))?;
         drop(request);
-        let ((to, outcome), (handle, cancellation)) = (oneshot::channel(), AbortHandle::new_pair());
+        let ((to, outcome), (cancellation, handle)) = (oneshot::channel(), abortable(pending()));
         let _cancel = CancelOnDrop(handle);
         let search = AcceptedSearch { to, request: message, officer, deadline, trace, accepts_age, cancellation };
         if let Some(open) = self.gathering().join(peer, search) {
@@ -93,8 +93,12 @@ impl Api {
         let (api, caller) = (&group.api, &group.origin.peer.caller);
         // A token may have to wait for its issuer's keys, which must not delay the other searches.
         let verify = |mut search: AcceptedSearch<To>| async move {
-            let verified = api.verify_officer(SEARCH, caller, &mut search.officer).await;
-            (search, verified)
+            // Only a unary call has a token, and once it is cancelled nobody waits for its result.
+            tokio::select! {
+                biased;
+                verified = api.verify_officer(SEARCH, caller, &mut search.officer) => Some((search, verified)),
+                _ = &mut search.cancellation => None,
+            }
         };
         let with_token: FuturesUnordered<_> =
             searches.extract_if(.., |it| it.officer.has_token()).map(verify).collect();
@@ -107,7 +111,7 @@ impl Api {
         let most = with_token.len().max(1);
         let mut ready = with_token.ready_chunks(most);
         while let Some(verified) = ready.next().await {
-            admit(&group, verified.into_iter());
+            admit(&group, Vec::from_iter(verified.into_iter().flatten()).into_iter());
         }
     }
 }
@@ -143,17 +147,20 @@ fn admit<To: Send + 'static>(
         let known = parts.iter().position(|(_, part)| part.takes(&search));
         let account =
             known.map_or_else(|| Account::new(&peer.caller, &search.context.message.agreement_id), |at| parts[at].0);
-        let admitted = (api.admission().count_caller(caller_key, 1, *quota_time))
-            .and_then(|()| api.admission().enter(Class::Search, account))
-            .and_then(|ticket| check_size(search.encoded.len(), &search.asked.request).map(|()| ticket));
-        let _ticket = match admitted {
-            Ok(ticket) => ticket,
-            Err(error) => {
+        let entered = (api.admission().count_caller(caller_key, 1, *quota_time))
+            .and_then(|()| api.admission().enter(Class::Search, account));
+        let _ticket = match (entered, check_size(search.encoded.len(), &search.asked.request)) {
+            (Ok(ticket), Ok(())) => ticket,
+            (Ok(ticket), Err(error)) => {
+                failures.push((to, group.refusal(&search, error, Some(ticket))));
+                continue;
+            }
+            (Err(error), _) => {
                 failures.push((to, group.refusal(&search, error, None)));
                 continue;
             }
         };
-        let waiter = Waiter { to, cancellation: Abortable::new(pending(), cancellation), _ticket };
+        let waiter = Waiter { to, cancellation, _ticket };
         if search.runs_alone() {
             Part::of(group.clone(), search, waiter, 1).start();
         } else if let Some(at) = known {

@@ -141,7 +141,7 @@ impl<To: Send + 'static> Group<To> {
         let GroupOrigin { peer, arrival, quota_time } = &self.origin;
         let mut call = Call::admitted(SEARCH, peer.clone(), search.context.clone(), deadline, &search.asked.request);
         // A search on a worker thread delays no other, so it must not prolong their padding.
-        call.arrival = Some(if search.runs_alone() { Arrival::new(arrival.at) } else { arrival.clone() });
+        call.arrival = Some(if search.asked.may_have_name() { Arrival::new(arrival.at) } else { arrival.clone() });
         (call.officer, call.trace) = (search.officer.clone(), search.trace.clone());
         (call.quota_time, call.accepts_age) = (Some(*quota_time), search.accepts_age);
         call.access_revision = self.access_revision;
@@ -222,22 +222,31 @@ impl<To: Send + 'static> Group<To> {
                 Err(error) => outcomes[at] = Some(Err(error)),
             }
         }
+        // Only a response that shows something must still be fresh. Older data replaces the responses of the whole part.
+        let shows = |found: &Found| lead.is_partner() || !found.disclosed.is_empty();
+        let disclosed = found.iter().flat_map(|(_, found)| &found.disclosed);
+        let valid_in = found.iter().any(|(_, it)| shows(it)).then(|| api.valid_in(lead, &reading, disclosed));
+        if let Some(Err(error)) = &valid_in {
+            if lead.accepts_age.is_some() {
+                return Err(error.clone());
+            }
+            found.extract_if(.., |(_, it)| shows(it)).for_each(|(at, _)| outcomes[at] = Some(Err(error.clone())));
+        }
         if found.is_empty() {
             return Ok(Answer::Each(outcomes));
         }
-
-        let shows = |found: &Found| lead.is_partner() || !found.disclosed.is_empty();
-        let disclosed = found.iter().flat_map(|(_, found)| &found.disclosed);
-        let valid_in =
-            found.iter().any(|(_, it)| shows(it)).then(|| api.valid_in(lead, &reading, disclosed)).transpose()?;
         // The time so far may reveal a hidden alert. The time of the audit log does not.
         api.keep_step(lead).await;
         let receipts = self.record(lead, searches, &reading, &found).await?;
-        let fresh_until = valid_in.map(|it| api.fresh_until(&it)).transpose()?.flatten();
+        let fresh_until = match valid_in.and_then(Result::ok).map_or(Ok(None), |it| api.fresh_until(&it)) {
+            Err(error) if lead.accepts_age.is_some() => return Err(error),
+            checked => checked,
+        };
 
         let (mut context, took) = (api.context_of(lead, &reading, Receipt(String::new())), lead.arrived().elapsed());
         for ((at, found), receipt) in found.into_iter().zip(api.receipts_for(lead, receipts)) {
-            let fresh_until = fresh_until.filter(|_| shows(&found));
+            let fresh_until = if shows(&found) { fresh_until.clone() } else { Ok(None) };
+            let Ok(fresh_until) = fresh_until.map_err(|error| outcomes[at] = Some(Err(error))) else { continue };
             context.receipt = receipt;
             let Found { sources, warnings, .. } = found;
             let mut response = pb::SearchResponse { answer: Some(context), sources, warnings, ..Default::default() };

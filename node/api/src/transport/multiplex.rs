@@ -27,7 +27,11 @@ use alert_runtime::{
     seam::requeue,
 };
 use bytes::Bytes;
-use futures::{FutureExt, StreamExt, future::AbortHandle, stream};
+use futures::{
+    FutureExt, StreamExt,
+    future::{AbortHandle, Abortable, pending},
+    stream,
+};
 use prost::Message;
 use tokio::{sync::mpsc, task::JoinSet};
 use tonic::{Request, Response, Status, Streaming};
@@ -242,7 +246,8 @@ impl CallStream {
             let deadline = deadline::after(unstarted.arrival.at, timeout, longest);
             let (to, trace, request) = (call.id, TraceContext::from_message(&call.request), call.request);
             let Handler::Unary(method) = method else {
-                let (officer, accepts_age) = Default::default();
+                let ((officer, accepts_age), cancellation) =
+                    (Default::default(), Abortable::new(pending(), cancellation));
                 unstarted.searches.push(AcceptedSearch {
                     to,
                     request,

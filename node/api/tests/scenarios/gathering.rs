@@ -151,6 +151,17 @@ async fn officers_with_tokens_share_a_group_and_a_slow_or_bad_token_affects_only
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_slow_audit_log_fails_only_the_searches_of_a_group_that_show_an_alert() {
+    let world = World::new();
+    world.create(1, "arrest");
+    *world.audit.takes.lock() = Some((world.clock.clone(), 1200));
+    let stranger = pb::SearchRequest { query: Some(pb::Query::document("ZZ7654321")), ..search(context()) };
+    let answers = together(&world, vec![by(nca()), (nca(), Request::new(stranger))]).await;
+    assert_eq!(Vec::from_iter(answers.iter().map(found)), ["BEHIND", "0"]);
+    assert_eq!(world.store.levels.lock().len(), 1, "they shared a state");
+}
+
+#[tokio::test(start_paused = true)]
 async fn no_group_frame_is_written_while_the_feature_version_is_held() {
     let world = World::new();
     together(&world, vec![by(nca()), by(nca())]).await.into_iter().for_each(|answer| drop(answer.unwrap()));

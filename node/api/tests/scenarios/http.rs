@@ -360,6 +360,15 @@ async fn a_batch_that_fails_after_its_first_part_gives_each_remaining_query_the_
 }
 
 #[tokio::test(start_paused = true)]
+async fn long_queries_do_not_push_the_others_of_a_batch_out_of_the_audit_log() {
+    let (world, mut request) = (World::new(), batch(100));
+    let long = pb::Query { any_number: "7".repeat(16_000), ..Default::default() };
+    request.queries[..80].iter_mut().for_each(|it| it.query = Some(long.clone()));
+    assert_eq!(answers(&Port::of(&world).post(nca(), "/v1/search/batch", request).await.ok()).len(), 100);
+    assert!(world.audit.entries.lock().iter().all(|it| it.asked.len() <= alert_core::audit::ASKED_BYTES_MAX));
+}
+
+#[tokio::test(start_paused = true)]
 async fn searches_and_batches_are_counted() {
     use super::outcomes::{assert_counted, batch, searches};
     assert_counted(async |world| drop(Port::of(world).post(nca(), "/v1/search/batch", batch()).await)).await;

@@ -25,7 +25,7 @@ use crate::{
 };
 
 impl Api {
-    /// [`Api::find`] with live sources. If they took so long that the local results are stale, the store is searched
+    /// [`Api::find_hits`] with live sources. If they took so long that the local results are stale, the store is searched
     /// again.
     pub(crate) async fn find_with_live_sources(
         &self,
