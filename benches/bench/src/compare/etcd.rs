@@ -8,7 +8,10 @@ use futures::{
     future::{BoxFuture, try_join_all},
 };
 
-use crate::load::{Done, Work};
+use crate::{
+    load::{Done, Work},
+    mix::HttpClients,
+};
 
 /// Puts under way while the keys are filled in.
 const FILLING: usize = 64;
@@ -153,29 +156,30 @@ impl Work for Gets {
 
 /// Serializable gets through etcd's JSON gateway, over HTTP/1.1 with one connection for each concurrent call.
 pub(super) struct GatewayGets {
-    client: reqwest::Client,
+    clients: HttpClients,
     url: String,
     keys: u64,
 }
 
 impl GatewayGets {
-    pub async fn work(client: reqwest::Client, etcd: &Etcd, keys: u64) -> anyhow::Result<Arc<dyn Work>> {
-        Ok(Arc::new(Self { client, url: format!("{}/v3/kv/range", etcd.client_url(follower(etcd).await?)), keys }))
+    pub async fn work(clients: HttpClients, etcd: &Etcd, keys: u64) -> anyhow::Result<Arc<dyn Work>> {
+        Ok(Arc::new(Self { clients, url: format!("{}/v3/kv/range", etcd.client_url(follower(etcd).await?)), keys }))
     }
 
-    async fn get(&self, number: u64) -> anyhow::Result<()> {
+    async fn get(&self, caller: usize, number: u64) -> anyhow::Result<()> {
         let key = data_encoding::BASE64.encode(&read_key(number, self.keys));
         let body = format!(r#"{{"key":"{key}","serializable":true}}"#);
-        let response = self.client.post(&self.url).header("content-type", "application/json").body(body).send().await?;
-        let response: serde_json::Value = serde_json::from_slice(&response.bytes().await?)?;
+        let response = self.clients.post(caller, &self.url, body).await?;
         anyhow::ensure!(response["count"] == "1", "a written key is missing: {response}");
         Ok(())
     }
 }
 
 impl Work for GatewayGets {
-    fn once(&self, _: usize, number: u64) -> BoxFuture<'_, Result<Done, String>> {
-        Box::pin(async move { self.get(number).await.map(|()| Done::one("get")).map_err(|error| format!("{error:#}")) })
+    fn once(&self, caller: usize, number: u64) -> BoxFuture<'_, Result<Done, String>> {
+        Box::pin(async move {
+            self.get(caller, number).await.map(|()| Done::one("get")).map_err(|error| format!("{error:#}"))
+        })
     }
 }
 

@@ -21,7 +21,7 @@ use super::{
 };
 use crate::{
     floor::{self, Floor},
-    mix::{Searches, http_client},
+    mix::{HttpClients, Searches},
     report::Report,
     target::Records,
 };
@@ -204,7 +204,7 @@ impl<'a> Reads<'a> {
         let work = match peer {
             Peer::Serializable => gets(Get::Serializable).await?,
             Peer::Linearizable => gets(Get::Linearizable).await?,
-            Peer::Gateway => GatewayGets::work(http_client(&self.clusters.target)?, etcd, self.etcd_keys).await?,
+            Peer::Gateway => GatewayGets::work(HttpClients::new(&self.clusters.target)?, etcd, self.etcd_keys).await?,
             Peer::Transactions => gets(Get::List(readers as u64)).await?,
         };
         Ok(Contender::new(peer.name(), work, etcd.pids()))

@@ -1,13 +1,15 @@
 //! Closed-loop load: each of a fixed number of clients sends its next request when it receives a response.
 
 use std::{
+    mem,
     sync::{
-        Arc,
+        Arc, Mutex,
         atomic::{AtomicU64, Ordering},
     },
     time::Duration,
 };
 
+use futures::{StreamExt, stream};
 use tokio::{task::JoinSet, time::Instant};
 
 use super::{Outcome, Work};
@@ -16,44 +18,38 @@ use super::{Outcome, Work};
 pub async fn closed(work: &Arc<dyn Work>, clients: usize, first: u64, warm_up: Duration, time: Duration) -> Outcome {
     let begin = Instant::now() + warm_up;
     let end = begin + time;
-    let numbers = Arc::new(AtomicU64::new(first));
+    // Histograms for each of a thousand clients would not fit in the CPU cache.
+    let shared = Arc::new((AtomicU64::new(first), Mutex::new(Outcome { time, ..Outcome::default() })));
     let mut tasks = JoinSet::new();
     for client in 0..clients {
-        let (work, numbers) = (work.clone(), numbers.clone());
+        let (work, shared) = (work.clone(), shared.clone());
         tasks.spawn(async move {
-            let mut own = Outcome::default();
-            loop {
-                let sent = Instant::now();
-                if sent >= end {
-                    return own;
-                }
+            let ((numbers, outcome), mut sent) = (&*shared, Instant::now());
+            while sent < end {
                 let done = work.once(client, numbers.fetch_add(1, Ordering::Relaxed)).await;
                 let now = Instant::now();
                 if now > begin {
+                    let mut outcome = outcome.lock().expect("a client that panics ends the run");
                     // A late answer is a wait all the same: else whoever takes longer than `time` would look fast.
                     if now <= end {
-                        own.count(&done);
+                        outcome.count(&done);
                     }
-                    own.note(now - sent, done);
+                    outcome.note(now - sent, done);
                 }
+                sent = now;
             }
         });
     }
-    let mut all = Outcome { time, ..Outcome::default() };
-    while let Some(own) = tasks.join_next().await {
-        all.add(own.expect("a client that panics ends the run"));
-    }
-    all
+    tasks.join_all().await;
+    mem::take(&mut *shared.1.lock().expect("no client has panicked"))
 }
 
 /// Opens the connections of `clients`, some at a time. A node drops handshakes that stall in a burst of hundreds, and
-/// they would take longer than a warm-up. Numbers begin at `first`, and stay within 2^32 of it.
+/// they would take longer than a warm-up. Numbers begin at `first`.
 pub async fn connect(work: &Arc<dyn Work>, clients: usize, first: u64) {
     const AT_ONCE: usize = 32;
-    for step in 1..=clients.div_ceil(AT_ONCE) {
-        let first = first + ((step as u64) << 20);
-        closed(work, clients.min(step * AT_ONCE), first, Duration::ZERO, Duration::from_millis(50)).await;
-    }
+    let call = async |client| drop(work.once(client, first + (1 << 31) + client as u64).await);
+    stream::iter(0..clients).for_each_concurrent(AT_ONCE, call).await;
 }
 
 #[cfg(test)]

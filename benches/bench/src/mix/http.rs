@@ -1,6 +1,9 @@
 //! Searches through the HTTP/JSON API, over HTTP/1.1 with keep-alive: one connection for each concurrent call.
 
-use std::sync::Arc;
+use std::{
+    collections::{BTreeMap, btree_map::Entry},
+    sync::{Arc, Mutex},
+};
 
 use alert_client::json;
 use alert_cluster_config::identity::roles;
@@ -19,7 +22,7 @@ use crate::{
 
 /// The same queries again and again, in their order.
 pub struct HttpSearches {
-    client: reqwest::Client,
+    clients: HttpClients,
     url: String,
     /// As JSON.
     queries: Vec<String>,
@@ -35,30 +38,49 @@ impl HttpSearches {
         let node = nodes.iter().find(|node| node.client_address().is_ok_and(|address| address == at));
         let address = node.with_context(|| format!("no node listens at {at}"))?.http_address()?;
         Ok(Self {
-            client: http_client(target)?,
+            clients: HttpClients::new(target)?,
             url: format!("https://{address}/v1/search"),
             queries: queries.iter().map(|query| to_json(query.clone())).collect(),
         })
     }
 
-    async fn search(&self, number: u64) -> anyhow::Result<()> {
+    async fn search(&self, caller: usize, number: u64) -> anyhow::Result<()> {
         const PURPOSE: &str = r#""purpose":{"list":"purpose","value":"border-control"}"#;
         let query = &self.queries[number as usize % self.queries.len()];
         let (id, officer) = (new_search_id(), officer(number));
         let body = format!(r#"{{"context":{{"searchId":"{id}","officerRef":"{officer}",{PURPOSE}}},"query":{query}}}"#);
-        let response = self.client.post(&self.url).header("content-type", "application/json").body(body).send().await?;
-        let response: serde_json::Value = serde_json::from_slice(&response.bytes().await?)?;
+        let response = self.clients.post(caller, &self.url, body).await?;
         let status = response["sources"][0]["status"].as_str().and_then(pb::SourceStatus::from_str_name);
         anyhow::ensure!(status.is_some_and(is_searched), "not searched: {response}");
         Ok(())
     }
 }
 
-/// An HTTP/1.1 client, which presents the `search` certificate if a URL asks for TLS.
-pub(crate) fn http_client(target: &Target) -> anyhow::Result<reqwest::Client> {
-    let mut tls = Arc::unwrap_or_clone(target.tls(roles::SEARCH)?.config());
-    tls.alpn_protocols = vec![b"http/1.1".to_vec()];
-    Ok(reqwest::Client::builder().no_proxy().tls_backend_preconfigured(tls).build()?)
+/// An HTTP/1.1 client for each caller, so that each keeps one connection. They present the `search` certificate if a
+/// URL asks for TLS.
+pub(crate) struct HttpClients {
+    tls: tokio_rustls::rustls::ClientConfig,
+    clients: Mutex<BTreeMap<usize, reqwest::Client>>,
+}
+
+impl HttpClients {
+    pub fn new(target: &Target) -> anyhow::Result<Self> {
+        let mut tls = Arc::unwrap_or_clone(target.tls(roles::SEARCH)?.config());
+        tls.alpn_protocols = vec![b"http/1.1".to_vec()];
+        Ok(Self { tls, clients: Mutex::default() })
+    }
+
+    /// Posts JSON over the connection of `caller`, and parses the response.
+    pub async fn post(&self, caller: usize, url: &str, body: String) -> anyhow::Result<serde_json::Value> {
+        let client = match self.clients.lock().expect("a caller that panics ends the run").entry(caller) {
+            Entry::Occupied(known) => known.get().clone(),
+            Entry::Vacant(new) => new
+                .insert(reqwest::Client::builder().no_proxy().tls_backend_preconfigured(self.tls.clone()).build()?)
+                .clone(),
+        };
+        let response = client.post(url).header("content-type", "application/json").body(body).send().await?;
+        Ok(serde_json::from_slice(&response.bytes().await?)?)
+    }
 }
 
 fn to_json(query: pb::Query) -> String {
@@ -66,9 +88,9 @@ fn to_json(query: pb::Query) -> String {
 }
 
 impl Work for HttpSearches {
-    fn once(&self, _: usize, number: u64) -> BoxFuture<'_, Result<Done, String>> {
+    fn once(&self, caller: usize, number: u64) -> BoxFuture<'_, Result<Done, String>> {
         Box::pin(async move {
-            self.search(number).await.map(|()| Done::one("search")).map_err(|error| format!("{error:#}"))
+            self.search(caller, number).await.map(|()| Done::one("search")).map_err(|error| format!("{error:#}"))
         })
     }
 }

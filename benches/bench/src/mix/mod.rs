@@ -17,7 +17,7 @@ mod write;
 
 pub use batches::{Batches, PASSENGERS};
 pub use border::Border;
-pub(crate) use http::http_client;
+pub(crate) use http::HttpClients;
 pub use import::Import;
 pub use searches::Searches;
 pub use write::{Subjects, Write};
