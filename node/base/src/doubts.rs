@@ -71,7 +71,7 @@ impl Doubt {
 /// `None` for a usable value: letters, digits and separators in the shape of its field. Pass a name through
 /// [`mangled::repaired`] first.
 pub fn of(field: Field<'_>, text: &str) -> Option<Doubt> {
-    let is_plain = text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b' ');
+    let is_plain = text.bytes().fold(true, |all, byte| all & (byte.is_ascii_alphanumeric() | (byte == b' ')));
     if !is_plain && is_damaged(text) {
         return Some(Doubt::Damaged);
     }
@@ -88,7 +88,12 @@ pub fn of(field: Field<'_>, text: &str) -> Option<Doubt> {
         .find_map(|(is_so, doubt)| is_so.then_some(doubt));
     }
     // A VIN is often stamped between two asterisks, and some have a row of X.
-    let is_vin = text.matches(char::is_alphanumeric).count() == VIN_CHARACTERS;
+    let is_vin = text.len() >= VIN_CHARACTERS
+        && if is_plain {
+            text.bytes().filter(|byte| *byte != b' ').count()
+        } else {
+            text.matches(char::is_alphanumeric).count()
+        } == VIN_CHARACTERS;
     let text = if is_vin { text.trim_matches(['*', ' ']) } else { text };
     let has_row_of_marks = || ["...", "---", "###"].iter().any(|row| text.contains(row));
     let has_shape = match field {

@@ -9,12 +9,22 @@ mod number;
 pub use name::{is_link, is_title, names, untitled};
 pub use number::{Number, craft_names, numbers};
 
+/// True if the text has only ASCII letters and digits, as most numbers do.
+pub fn is_plain(text: &str) -> bool {
+    // Without an early exit it has no branches, which a mix of letters and digits would mispredict.
+    text.bytes().fold(true, |all, byte| all & byte.is_ascii_alphanumeric())
+}
+
 /// The letters and digits, in capitals.
 pub fn compact(text: &str) -> String {
+    if is_plain(text) {
+        return text.to_ascii_uppercase();
+    }
     if text.is_ascii() {
-        let mut compact = text.as_bytes().to_ascii_uppercase();
-        compact.retain(u8::is_ascii_alphanumeric);
-        return String::from_utf8(compact).expect("it is ASCII");
+        let mut compact = String::with_capacity(text.len());
+        compact.extend(text.split(|next: char| !next.is_ascii_alphanumeric()));
+        compact.make_ascii_uppercase();
+        return compact;
     }
     text.chars().filter(|next| next.is_alphanumeric()).flat_map(char::to_uppercase).collect()
 }

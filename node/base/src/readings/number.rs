@@ -2,7 +2,7 @@
 
 use std::mem;
 
-use super::compact;
+use super::{compact, is_plain};
 use crate::{party, pb};
 
 /// With this many letters and digits, a group may be a number by itself.
@@ -27,7 +27,7 @@ pub struct Number {
 
 /// Each reading other than the whole text, once. The cut ones come last.
 pub fn numbers(text: &str) -> Vec<Number> {
-    if text.chars().all(char::is_alphanumeric) {
+    if is_plain(text) || text.chars().all(char::is_alphanumeric) {
         return Vec::new();
     }
     let (clauses, mut all, mut found, mut short) = (clauses(text), Vec::new(), Vec::new(), Vec::new());
@@ -114,7 +114,7 @@ fn is_date(groups: &[&str]) -> bool {
 
 /// A slash or a comma without a space may be part of a number, as in 2003/0062845E.
 fn clauses(text: &str) -> Vec<Vec<&str>> {
-    if text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b' ') {
+    if text.split(' ').all(is_plain) {
         return Vec::from_iter(Some(groups(text)).filter(|clause| !clause.is_empty()));
     }
     let mut parts: Vec<_> = text.split([';', '|', '(', ')', '[', ']', ':', '&', '+', '#', '\n']).collect();

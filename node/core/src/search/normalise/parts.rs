@@ -50,8 +50,8 @@ fn unattached(number: &str) -> Vec<&str> {
     };
     let is_country = |code: &str| code == "UK" || !code.contains(char::is_numeric) && party::lookup(code).is_some();
     let (start, rest) = number.split_at(MRZ_CHARS);
-    let has_check_digit = icao_9303(start).is_some_and(|digit| rest.starts_with(char::from(b'0' + digit)));
-    found.extend((has_check_digit && (rest.len() == 1 || rest.get(1..4).is_some_and(is_country))).then_some(start));
+    let has_check_digit = || icao_9303(start).is_some_and(|digit| rest.starts_with(char::from(b'0' + digit)));
+    found.extend(((rest.len() == 1 || rest.get(1..4).is_some_and(is_country)) && has_check_digit()).then_some(start));
     for code in (2..=3).filter(|code| length <= MRZ_CHARS + code) {
         found.extend(
             (is_country(&number[..code])

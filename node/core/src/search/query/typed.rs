@@ -1,6 +1,8 @@
 //! Recognises query text that cannot be searched as it stands: wildcards, numbers that a spreadsheet changed, and
 //! dates typed into a name.
 
+use alert_base::readings;
+
 use crate::{
     alert::validate::is_spreadsheet_number,
     search::normalise::{
@@ -23,7 +25,7 @@ pub fn has_wildcard(text: &str) -> bool {
 
 /// The error code and message for a number that cannot be searched.
 pub fn refusal_of_number(text: &str) -> Option<(&'static str, &'static str)> {
-    if text.bytes().all(|byte| byte.is_ascii_alphanumeric()) {
+    if readings::is_plain(text) {
         return None;
     }
     // A VIN is often stamped between two asterisks.
@@ -43,7 +45,7 @@ pub fn refusal_of_number(text: &str) -> Option<(&'static str, &'static str)> {
 
 /// The digits before zero decimals: 533190426 of "533,190,426.00".
 fn without_decimals(text: &str) -> Option<String> {
-    let (whole, zeros) = text.trim().rsplit_once(['.', ','])?;
+    let (whole, zeros) = Some(text.trim()).filter(|text| text.ends_with('0'))?.rsplit_once(['.', ','])?;
     let is_zero = !zeros.is_empty() && zeros.bytes().all(|byte| byte == b'0');
     Some(number::plain(whole)).filter(|whole| is_zero && is_digits(whole))
 }

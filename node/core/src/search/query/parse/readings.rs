@@ -29,7 +29,7 @@ impl Parser {
         let mut parts = parts::of(text, whole.normaliser);
         let is_craft = whole.leg == Leg::Any
             || whole.leg == Leg::Object && matches!(&*whole.object_class, "" | "boat" | "aircraft");
-        if is_craft && !text.chars().all(char::is_alphanumeric) {
+        if is_craft && !readings::is_plain(text) && !text.chars().all(char::is_alphanumeric) {
             for number in readings::craft_names(text).iter().map(|name| whole.normaliser.plain(name)) {
                 if number != whole.number && parts.iter().all(|part| part.number != number) {
                     parts.push(parts::Part { number, is_cut: true });
