@@ -2,10 +2,12 @@
 
 use std::{sync::Arc, time::Duration};
 
-use alert_cluster_config::officer_policy::TOKEN_BYTES_MAX;
-use alert_cluster_config::tls::{ClientPem, ClientTls};
+use alert_cluster_config::{
+    officer_policy::TOKEN_BYTES_MAX,
+    tls::{ClientPem, ClientTls},
+};
 use alert_proto::{OlderData, TraceContext, Unary, v1 as pb};
-use futures::future::BoxFuture;
+use futures::{FutureExt, future::BoxFuture};
 use metrics::{counter, histogram};
 use tokio::time::timeout;
 use tracing::{Instrument, field, info_span};
@@ -324,16 +326,18 @@ impl AlertClient {
     }
 
     /// Fills context and read options in, sends, and notes the answer's token.
-    pub(crate) async fn call<C: Call>(&self, request: C) -> Result<C::Answer, Error> {
-        self.call_boxed(Box::new(request)).await.map(call::answer_of::<C>)
+    pub(crate) fn call<C: Call>(&self, request: C) -> impl Future<Output = Result<C::Answer, Error>> + Send {
+        // No `async fn`, whose future would keep room for the request.
+        self.call_boxed(Arc::new(request)).map(|answer| answer.map(call::answer_of::<C>))
     }
 
     /// An `async fn` is compiled again in each crate that awaits it. Behind a box it is compiled only here.
-    fn call_boxed(&self, request: Box<dyn AnyCall>) -> BoxFuture<'_, Result<AnyAnswer, Error>> {
+    fn call_boxed(&self, request: Arc<dyn AnyCall>) -> BoxFuture<'_, Result<AnyAnswer, Error>> {
         Box::pin(self.call_any(request))
     }
 
-    async fn call_any(&self, mut request: Box<dyn AnyCall>) -> Result<AnyAnswer, Error> {
+    async fn call_any(&self, mut shared: Arc<dyn AnyCall>) -> Result<AnyAnswer, Error> {
+        let request = Arc::get_mut(&mut shared).expect("no attempt has begun");
         self.check_runtime()?;
         self.check_officer_token()?;
         let shape = request.shape();
@@ -390,7 +394,7 @@ impl AlertClient {
             outcome = field::Empty,
         );
         let result =
-            call::run(&self.shared.routing, &self.shared.budgets, manner, request).instrument(span.clone()).await;
+            call::run(&self.shared.routing, &self.shared.budgets, manner, shared).instrument(span.clone()).await;
         drop(issued);
         let outcome = result.as_ref().err().map_or("ok", |error| error.code.as_str());
         span.record("outcome", outcome);

@@ -151,8 +151,10 @@ pub const IMPORT_MESSAGE_BYTES: usize = 512 * 1024;
 pub const SHRUNK_MESSAGE_BYTES_MIN: usize = 16 * 1024;
 /// Maximum queries of a batch search in flight.
 pub const BATCH_WINDOW_QUERIES: usize = 512;
-/// Maximum queries in one batch search message. The node accepts 100.
+/// Maximum queries with a name in one batch search message.
 pub const BATCH_MESSAGE_QUERIES: usize = 16;
+/// The same for queries that have only numbers. The node accepts 100.
+pub const BATCH_MESSAGE_NUMBERS: usize = 96;
 /// Items read ahead from a blocking caller's iterator.
 pub const ITERATOR_READ_AHEAD: usize = 64;
 /// Size of one attachment chunk.

@@ -63,7 +63,7 @@ pub(crate) async fn run(
     routing: &Routing,
     budgets: &Budgets,
     manner: Manner<'_>,
-    request: Box<dyn AnyCall>,
+    request: Arc<dyn AnyCall>,
 ) -> Result<AnyAnswer, Error> {
     let only_node = manner.only_node;
     Attempts::new(routing, budgets, manner).run(request).await.map_err(|error| routing.explain(error, only_node))
@@ -91,8 +91,9 @@ pub(crate) async fn find_cluster(
         needs_metadata: false,
     };
     let asked = Arc::new(pb::TopologyRequest {});
-    let topology =
-        answer_of::<pb::TopologyRequest>(Attempts::new(routing, budgets, manner).all(asked, &mut None).await?);
+    let topology = answer_of::<pb::TopologyRequest>(
+        Box::pin(async { Attempts::new(routing, budgets, manner).all(asked, &mut None).await }).await?,
+    );
     routing.check_cluster(address, &topology)?;
     routing.learn(address, topology);
     Ok(())
@@ -167,7 +168,7 @@ impl<'a> Attempts<'a> {
         }
     }
 
-    async fn run(mut self, request: Box<dyn AnyCall>) -> Result<AnyAnswer, Error> {
+    async fn run(mut self, request: Arc<dyn AnyCall>) -> Result<AnyAnswer, Error> {
         let shape = request.shape();
         let (limit, is_bound) = (self.manner.limit, self.manner.only_node.is_some());
         // An operator who names a node means that node, also before it belongs to any cluster.
@@ -183,7 +184,7 @@ impl<'a> Attempts<'a> {
             self.expected = self.routing.latencies().expected(shape.method);
         }
         let mut doubtful = None;
-        let result = match self.all(request.into(), &mut doubtful).await {
+        let result = match self.all(request, &mut doubtful).await {
             // A doubtful answer is better than none. What another node refuses for good is answered: it knows better.
             Err(error) if error.retryable || error.is_fault_of_the_node() => doubtful.ok_or(error),
             result => result,

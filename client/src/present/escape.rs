@@ -35,9 +35,7 @@ fn escape(text: &str, keeps_layout: bool) -> Cow<'_, str> {
         is_forbidden(character, keeps_layout)
             || matches!(character, '\u{2028}' | '\u{2029}' | '\u{200e}' | '\u{200f}' | '\u{61c}')
     };
-    // Without an early exit, the compiler tests many bytes at once.
-    let is_printable = text.bytes().fold(true, |all, byte| all & matches!(byte, b' '..=b'~'));
-    if is_printable || !text.contains(is_bad) {
+    if !text.contains(|character| !matches!(character, ' '..='~') && is_bad(character)) {
         return Cow::Borrowed(text);
     }
     let mut out = String::with_capacity(text.len() + 64);

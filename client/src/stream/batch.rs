@@ -86,7 +86,7 @@ impl Duplex for Batch {
     const NAME: &'static str = "batch";
     const TO_LEADER: bool = false;
     const WINDOW: usize = limits::BATCH_WINDOW_QUERIES;
-    const MESSAGE_ITEMS: usize = limits::BATCH_MESSAGE_QUERIES;
+    const MESSAGE_ITEMS: usize = limits::BATCH_MESSAGE_NUMBERS;
     const MESSAGE_BYTES: usize = limits::IMPORT_MESSAGE_BYTES;
 
     fn key(query: &pb::KeyedQuery) -> String {
@@ -95,6 +95,11 @@ impl Duplex for Batch {
 
     fn bytes(query: &pb::KeyedQuery) -> usize {
         query.encoded_len()
+    }
+
+    fn weight(query: &pb::KeyedQuery) -> usize {
+        let has_name = query.query.as_ref().is_some_and(|query| query.person.is_some() || !query.mrz.is_empty());
+        if has_name { limits::BATCH_MESSAGE_NUMBERS / limits::BATCH_MESSAGE_QUERIES } else { 1 }
     }
 
     fn refusal(query: &pb::KeyedQuery) -> Option<BatchAnswer> {

@@ -60,6 +60,10 @@ pub(crate) trait Duplex: Send + Sync + 'static {
         None
     }
     fn bytes(item: &Self::Item) -> usize;
+    /// How many of [`Self::MESSAGE_ITEMS`] it counts as.
+    fn weight(_: &Self::Item) -> usize {
+        1
+    }
     /// The answer to an item that is too large, which is never sent: a message that is too large ends the stream.
     fn refusal(item: &Self::Item) -> Option<Self::Outcome>;
     /// The first message of a connection carries the context. Each item comes with its position in the source.
@@ -444,13 +448,13 @@ impl<D: Duplex> Driver<D> {
     /// Takes as many items off `to_send` as one message holds, at least one.
     fn next_message(&self, to_send: &mut VecDeque<u64>, bytes_max: usize) -> Vec<(u64, D::Item)> {
         let mut items = Vec::new();
-        let mut bytes = 0;
+        let (mut bytes, mut weight) = (0, 0);
         while items.len() < self.in_turn.unwrap_or(D::MESSAGE_ITEMS)
             && let Some(place) = to_send.front()
         {
             if let Some(item) = self.window.items.get(place) {
-                bytes += D::bytes(item);
-                if bytes > bytes_max && !items.is_empty() {
+                (bytes, weight) = (bytes + D::bytes(item), weight + D::weight(item));
+                if (bytes > bytes_max || weight > D::MESSAGE_ITEMS) && !items.is_empty() {
                     // The first of the next message.
                     break;
                 }

@@ -13,11 +13,11 @@ use tokio_stream::wrappers::UnboundedReceiverStream;
 use super::{
     batch::{Batch, BatchAnswer},
     course::{Course, Place},
-    duplex::{self, Answers},
+    duplex::{self, Answers, Duplex},
 };
 use crate::{
     error::Error,
-    limits::{BATCH_MESSAGE_QUERIES, BATCH_WINDOW_QUERIES},
+    limits::{BATCH_MESSAGE_NUMBERS, BATCH_MESSAGE_QUERIES, BATCH_WINDOW_QUERIES},
     routing::Batched,
 };
 
@@ -46,7 +46,7 @@ struct Spread {
 }
 
 pub(super) fn start(course: Course, batch: Batch, queries: BoxStream<'static, pb::KeyedQuery>) -> Answers<BatchAnswer> {
-    let (out, receiver) = mpsc::channel(BATCH_MESSAGE_QUERIES);
+    let (out, receiver) = mpsc::channel(BATCH_MESSAGE_NUMBERS);
     let (parts, results, in_flight) = Default::default();
     let spread = Spread { course, batch, parts, last: 0, results, in_flight };
     Answers::new(receiver, tokio::spawn(spread.run(queries, out)), false)
@@ -55,15 +55,15 @@ pub(super) fn start(course: Course, batch: Batch, queries: BoxStream<'static, pb
 impl Spread {
     /// After an error, the other streams still deliver their results, because those count against the quota.
     async fn run(mut self, queries: BoxStream<'static, pb::KeyedQuery>, out: mpsc::Sender<Result<BatchAnswer, Error>>) {
-        let (mut messages, mut is_reading, mut failure) = (queries.ready_chunks(BATCH_MESSAGE_QUERIES), true, None);
+        let (mut messages, mut is_reading, mut failure) = (queries.ready_chunks(BATCH_MESSAGE_NUMBERS), true, None);
         loop {
-            let has_room = self.in_flight.len() + BATCH_MESSAGE_QUERIES <= BATCH_WINDOW_QUERIES;
+            let has_room = self.in_flight.len() + BATCH_MESSAGE_NUMBERS <= BATCH_WINDOW_QUERIES;
             let error = tokio::select! {
                 biased;
                 Some(result) = self.results.next() => match result {
                     Ok(found) => {
                         self.in_flight.remove(&found.answer.key);
-                        if timeout(READER_PAUSE, out.reserve()).await.is_err() {
+                        if out.capacity() == 0 && timeout(READER_PAUSE, out.reserve()).await.is_err() {
                             self.in_flight.values_mut().for_each(|load| *load = None);
                         }
                         if out.send(Ok(found)).await.is_err() {
@@ -95,13 +95,19 @@ impl Spread {
         if self.parts.is_empty() {
             self.course.find_cluster(false).await?;
         }
-        if self.parts.is_empty() || self.in_flight.len() >= SPREAD_FROM {
-            self.choose_part();
-        }
-        let part = &self.parts[self.last];
-        let node = part.place.lock().clone();
+        let mut room = 0;
         for query in message {
-            if self.in_flight.insert(query.key.clone(), Some(node.add_to_batch())).is_some() {
+            // Each node gets as much as one message holds.
+            if room < Batch::weight(&query) {
+                room = Batch::MESSAGE_ITEMS;
+                if self.parts.is_empty() || self.in_flight.len() >= SPREAD_FROM {
+                    self.choose_part();
+                }
+            }
+            room -= Batch::weight(&query);
+            let part = &self.parts[self.last];
+            let load = part.place.lock().add_to_batch();
+            if self.in_flight.insert(query.key.clone(), Some(load)).is_some() {
                 return Err(duplex::double_key(query.key));
             }
             // A stream that has failed reports that among its results.

@@ -515,7 +515,7 @@ async fn a_passenger_list_is_read_only_as_fast_as_answers_are_taken() {
     answers.next().await.unwrap().unwrap();
     tokio::time::sleep(Duration::from_secs(30)).await;
     let ahead = read.load(Ordering::Relaxed);
-    let bound = (limits::BATCH_WINDOW_QUERIES + 3 * limits::BATCH_MESSAGE_QUERIES) as u64;
+    let bound = (limits::BATCH_WINDOW_QUERIES + 3 * limits::BATCH_MESSAGE_NUMBERS) as u64;
     assert!(ahead <= bound, "{ahead} queries read although nobody takes answers");
     for _ in 0..10_000 {
         answers.next().await.unwrap().unwrap();

@@ -138,6 +138,10 @@ impl Work {
 
     /// Puts neighbours in the index together, so that the second finds the first one's blocks in the cache.
     fn sort(&mut self) {
+        // Numbers are indexed by their hashes, so those of one slice are no neighbours.
+        if self.class().is_none() {
+            return;
+        }
         self.waiting.sort_by_cached_key(|(_, query)| Reverse(query.place_in_index()));
     }
 
