@@ -24,7 +24,7 @@ use crate::{
 /// A terminal asks if at least this many alerts are overwritten, cancelled, withdrawn or disclosed.
 const LARGE_ALERTS: u64 = 10;
 const SUBJECTS_SHOWN_MAX: usize = 100;
-const REQUEST_WRITES: usize = 128;
+pub const REQUEST_WRITES: usize = 256;
 const REQUEST_BYTES: usize = 512 * 1024;
 
 /// The sum of several previews.

@@ -1,7 +1,7 @@
 //! `alertctl export`.
 
 use std::{
-    io::{self, BufWriter, Write},
+    io::{self, Write},
     path::PathBuf,
 };
 
@@ -9,6 +9,7 @@ use alert_client::pb;
 use clap::Args;
 use futures::StreamExt;
 use indicatif::{ProgressBar, ProgressStyle};
+use tokio::task::spawn_blocking;
 
 use super::alert::{Filter, line};
 use crate::{
@@ -17,6 +18,9 @@ use crate::{
     files::Replacement,
     output::{broken_pipe, harmless},
 };
+
+/// Pages that are formatted on other threads while the next one is received.
+const PAGES_IN_FLIGHT: usize = 3;
 
 /// Arguments of `export`.
 #[derive(Args)]
@@ -44,24 +48,23 @@ pub async fn run(app: &App, arguments: Export) -> Result<Exit, Failure> {
     let mut pages = app.client.export(request).fuse();
     // Opening may truncate the file, so it waits until the node has accepted the request.
     let first = pages.next().await.transpose()?;
-    let mut pages = futures::stream::iter(first.map(Ok)).chain(pages);
+    let format = async |page: Result<pb::ExportResponse, alert_client::Error>| {
+        let (page, is_full) = (page?, arguments.records);
+        spawn_blocking(move || Lines::of(page.records, is_full))
+            .await
+            .map_err(|error| Failure::failed(error.to_string()))
+    };
+    let mut pages = futures::stream::iter(first.map(Ok)).chain(pages).map(format).buffered(PAGES_IN_FLIGHT);
     let mut out: Box<dyn Write> = match &replacement {
-        Some(replacement) => Box::new(BufWriter::new(replacement.writer().map_err(wrong)?)),
-        None => Box::new(BufWriter::new(io::stdout())),
+        Some(replacement) => Box::new(replacement.writer().map_err(wrong)?),
+        None => Box::new(io::stdout()),
     };
     let mut left_out = 0_u64;
     while let Some(page) = pages.next().await {
-        for record in page?.records {
-            if !arguments.records && !is_in_force(&record) {
-                left_out += 1;
-                continue;
-            }
-            let text = if arguments.records { Some(alert_client::json::to_string(&record)) } else { line(&record) };
-            if let Some(text) = text {
-                writeln!(out, "{}", harmless(&text)).or_else(broken_pipe).map_err(wrong)?;
-                progress.inc(1);
-            }
-        }
+        let lines: Lines = page?;
+        out.write_all(lines.text.as_bytes()).or_else(broken_pipe).map_err(wrong)?;
+        progress.inc(lines.count);
+        left_out += lines.left_out;
     }
     out.flush().or_else(broken_pipe).map_err(wrong)?;
     if let Some(replacement) = replacement {
@@ -73,6 +76,31 @@ pub async fn run(app: &App, arguments: Export) -> Result<Exit, Failure> {
         eprintln!("{left_out} left out: drafts, under review, or ended (--records writes them too)");
     }
     Ok(Exit::Ok)
+}
+
+/// The output for one page.
+#[derive(Default)]
+struct Lines {
+    text: String,
+    count: u64,
+    left_out: u64,
+}
+
+impl Lines {
+    fn of(records: Vec<pb::AlertRecord>, is_full: bool) -> Self {
+        let mut lines = Self::default();
+        for record in records {
+            if !is_full && !is_in_force(&record) {
+                lines.left_out += 1;
+            } else if let Some(text) =
+                if is_full { Some(alert_client::json::to_string(&record)) } else { line(&record) }
+            {
+                lines.text.extend([&harmless(&text), "\n"]);
+                lines.count += 1;
+            }
+        }
+        lines
+    }
 }
 
 /// In force, or it will be by itself.
