@@ -41,6 +41,14 @@ fn check<const N: usize>(steps: [Step; N]) {
 }
 
 #[test]
+fn a_new_number_that_follows_two_erased_entries_is_held_back() {
+    let partial = Step::Sync { list: OWN, lines: vec![line(OWN, 4, 0)], is_partial: true };
+    let (first, other) = (line(OWN, 1, 0), line(RENAMED, 3, 0));
+    let erase_other = Step::Erase(Name { step: 4, reference: 3 });
+    check([sync([first]), Step::Erase(FIRST), partial, sync([other]), erase_other, sync([other, line(RENAMED, 4, 0)])]);
+}
+
+#[test]
 fn an_alert_goes_on_after_its_duplicate_was_cancelled() {
     let first = line(OWN, 1, 0);
     let with_passport = Content { subject: Subject { name: 0, passport: Some(0) }, ..first };

@@ -93,6 +93,8 @@ impl Model {
             end.listed = (line.key, step);
             guesses.push(end.guessed_in > Some(last_whole));
         }
+        // The manual does not say whether a new guess is reported if another end has guessed the same earlier.
+        self.may_warn |= guesses.contains(&true) && !self.ends.iter().any(|it| it.is_certain(line));
         guesses.into_iter().min()
     }
 }
