@@ -22,5 +22,9 @@ pub fn fill_verdicts<M: 'static>(message: &mut M) {
         for result in answers {
             (result.verdict, result.reasons) = fields(Findings::of_batch(result, answer.as_ref()));
         }
+    } else if let Some(pb::WatchListResponse { answer, answers, .. }) = message.downcast_mut() {
+        for result in answers.iter_mut().flat_map(|it| &mut it.result) {
+            (result.verdict, result.reasons) = fields(Findings::of_batch(result, answer.as_ref()));
+        }
     }
 }

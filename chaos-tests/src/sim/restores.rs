@@ -159,8 +159,13 @@ impl States {
                 api.report_hit(pb::ReportHitRequest { context: None, hit: Some(hit) }).await?;
             }
             for hit in hits(&api).await? {
-                api.converse(pb::ConverseRequest { context: None, hit_id: hit.id, text: format!("round {number}") })
-                    .await?;
+                api.converse(pb::ConverseRequest {
+                    context: None,
+                    hit_id: hit.id,
+                    text: format!("round {number}"),
+                    ..Default::default()
+                })
+                .await?;
             }
             sleep(pauses[1]).await;
             Ok(())

@@ -22,6 +22,7 @@ pub use pipeline::{
     access::{AccessBackend, Circumstances},
     api::{Api, ApiOptions, ApiParts},
     call::Call,
+    extent::may_match,
     officer::{OfficerPolicy, Verified},
     stream::AnswerStream,
     worker::Gone,

@@ -134,7 +134,8 @@ impl Subject {
         let asked = record.asked.as_slice();
         match record.operation.trim_start_matches("live-") {
             "search" => Vec::from_iter(pb::SearchRequest::decode(asked).unwrap_or_default().query.map(Self::of)),
-            "search-batch" => {
+            // Both requests have their queries in the same field.
+            "search-batch" | "watch-list" => {
                 let queries = pb::SearchBatchRequest::decode(asked).unwrap_or_default().queries;
                 queries.into_iter().filter_map(|keyed| keyed.query).map(Self::of).collect()
             }

@@ -13,7 +13,8 @@ pub fn count_request<E>(
 ) -> Result<Option<pb::RequestCount>, E> {
     let searches = match (record.outcome.as_str(), record.operation.as_str()) {
         ("Ok", "search") => 1,
-        ("Ok", "search-batch") => {
+        // Both requests have their queries in the same field.
+        ("Ok", "search-batch" | "watch-list") => {
             pb::SearchBatchRequest::decode(&record.asked[..]).unwrap_or_default().queries.len() as u32
         }
         _ => 0,

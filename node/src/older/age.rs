@@ -74,17 +74,20 @@ pub struct Ages {
     fresh_time_ms: Option<u64>,
     /// The replicated time minus the time since boot.
     offset_ms: Option<i64>,
-    /// The first search since `offset_ms` was last measured.
-    first_search: Option<Dated>,
-    /// The date of the first search that has proved to be misdated, until that is reported.
-    pub misdated_from_ms: Option<u64>,
+    /// The `offset_ms` that the time of the first search since its last measurement implies.
+    first_search_offset_ms: Option<i64>,
+    /// A search has proved to be misdated, and that is not yet noted.
+    pub was_wrong: bool,
 }
 
-/// The replicated time that a search was given, and the `offset_ms` that this implies.
-#[derive(Clone, Copy)]
-struct Dated {
-    at_ms: u64,
-    offset_ms: i64,
+/// Whether searches have got the right replicated time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Dating {
+    /// All so far have, and later ones will be dated by the clock since boot.
+    Right,
+    Wrong,
+    /// It shows once the node is fresh.
+    Unchecked,
 }
 
 impl Ages {
@@ -113,15 +116,23 @@ impl Ages {
         let fresh_time_ms = age.is_some_and(|age| age < CUT_OFF_AFTER).then_some(time_ms);
         if self.fresh_time_ms.zip(fresh_time_ms).is_some_and(|(before, after)| before != after) {
             let offset_ms = *self.offset_ms.insert(time_ms as i64 - now.boot_ms);
-            let wrong = self.first_search.take().filter(|it| it.offset_ms.abs_diff(offset_ms) > TIME_MARGIN_MS);
-            self.misdated_from_ms = self.misdated_from_ms.or(wrong.map(|it| it.at_ms));
+            self.was_wrong |=
+                self.first_search_offset_ms.take().is_some_and(|it| it.abs_diff(offset_ms) > TIME_MARGIN_MS);
         }
         self.fresh_time_ms = fresh_time_ms;
     }
 
     /// Notes the time that a search got. A clock that stood still while the machine was off shows only afterwards.
     pub fn note_search(&mut self, at_ms: u64, now: Now) {
-        self.first_search.get_or_insert(Dated { at_ms, offset_ms: at_ms as i64 - now.boot_ms });
+        self.first_search_offset_ms.get_or_insert(at_ms as i64 - now.boot_ms);
+    }
+
+    pub fn dating(&self) -> Dating {
+        match self.offset_ms {
+            _ if self.was_wrong => Dating::Wrong,
+            Some(_) if self.first_search_offset_ms.is_none() => Dating::Right,
+            _ => Dating::Unchecked,
+        }
     }
 
     /// The present replicated time. This node's wall clock counts only until the node has seen that time move.
@@ -184,12 +195,13 @@ mod tests {
 
     #[test]
     fn a_clock_that_stood_still_during_a_reboot_shows_once_the_node_is_fresh() {
-        for (time_ms, misdated_from_ms) in [(5_041_000, None), (5_641_000, Some(5_030_000))] {
+        for (time_ms, dating) in [(5_041_000, Dating::Right), (5_641_000, Dating::Wrong)] {
             let mut ages = Ages::load(&file(), 1, at(5020, 20));
             ages.note_search(ages.cluster_ms(at(5030, 30)), at(5030, 30));
             ages.observe(time_ms - 1000, Some(Duration::ZERO), at(5040, 40));
+            assert_eq!(ages.dating(), Dating::Unchecked);
             ages.observe(time_ms, Some(Duration::ZERO), at(5041, 41));
-            assert_eq!(ages.misdated_from_ms, misdated_from_ms);
+            assert_eq!(ages.dating(), dating);
         }
     }
 

@@ -1,10 +1,11 @@
 //! Serves searches from a state that is not fresh, up to the maximum age of this node's site, and checks them again later.
 //!
-//! * `age`: the age of the state, also after a restart
+//! * `age`: the age of the state, also after a restart; `dates`: the searches whose time is in doubt
 //! * `recheck`: finds those searches in the audit log once the node has caught up; `search`: checks one of them
 //! * `report`: stores the findings through the leader
 
 mod age;
+mod dates;
 mod recheck;
 pub(crate) mod report;
 mod search;
@@ -19,7 +20,10 @@ use std::{
 
 use alert_core::{
     alert::time::iso_text,
-    state::sites::{read_reports, read_sites},
+    state::{
+        findings::open_doubts,
+        sites::{read_reports, read_sites},
+    },
 };
 use alert_raft::RaftNode;
 use alert_runtime::{
@@ -43,7 +47,7 @@ const INTERVAL: Duration = Duration::from_millis(200);
 const SAVE_INTERVAL: Duration = Duration::from_secs(5);
 /// Beside the Raft log, so that it goes wherever the data goes.
 const AGE_FILE: &str = "confirmed-at";
-/// A report of unchecked searches raises a warning for this long, which covers a weekend.
+/// A report from before feature version 6 cannot be closed. It raises a warning for this long, which covers a weekend.
 const WARN_FOR_MS: u64 = 3 * 24 * 3600 * 1000;
 
 pub(crate) struct OlderData {
@@ -134,7 +138,9 @@ struct Keeper {
 impl Duty<Arc<OlderData>> for Keeper {
     async fn round(&mut self, older: &Arc<OlderData>) -> Round {
         let (node, health, site) = (&older.node, older.node.health(), &older.node.options().node.data_centre);
-        let read = node.inspect("the sites", |view| Ok((read_sites(view)?, read_reports(view)?.pop()))).await;
+        let read = node
+            .inspect("the sites", |view| Ok((read_sites(view)?, read_reports(view)?.pop(), open_doubts(view)?.len())))
+            .await;
         let age = older
             .age(Duration::MAX)
             .ok()
@@ -145,22 +151,19 @@ impl Duty<Arc<OlderData>> for Keeper {
         };
         health.set(Condition::Stale, age.filter(|age| *age >= CUT_OFF_AFTER).map(stale));
 
-        let ((sites, report), state, now) = (read?, node.newest().ok()?, Now::of(&*node.host().clock));
+        let ((sites, report, doubts), state, now) = (read?, node.newest().ok()?, Now::of(&*node.host().clock));
         let drained = sites
             .drained
             .contains(site)
             .then(|| format!("the site {site} is out of leadership; end that with 'alertctl site undrain'"));
         health.set(Condition::SiteDrained, drained);
+        let unchecked = "searches of older data could not be fully checked again";
         let report = report.filter(|it| state.meta.time_ms < it.at_ms + WARN_FOR_MS);
-        health.set(
-            Condition::SearchesUnchecked,
-            report.map(|it| {
-                format!(
-                    "searches of older data could not be fully checked again, last on {}; see 'alertctl site list'",
-                    iso_text(it.at_ms)
-                )
-            }),
-        );
+        let warning = match doubts {
+            0 => report.map(|it| format!("{unchecked}, last on {}; see 'alertctl site list'", iso_text(it.at_ms))),
+            doubts => Some(format!("{unchecked}; open doubts: {doubts}; see 'alertctl finding list'")),
+        };
+        health.set(Condition::SearchesUnchecked, warning);
 
         older.ages.lock().observe(state.meta.time_ms, state.age_at(now.boot()), now);
         if let Some(proven_at) = state.proven_at.filter(|_| sites.max_age(site).is_some())

@@ -12,7 +12,9 @@ use std::{
 
 use alert_core::{
     alert::time::field_ms,
-    state::{ViewError, read_rules, sites::Unchecked},
+    pb,
+    search::recheck::Erased,
+    state::{FINDINGS_LEVEL, ViewError, read_command_level, read_rules, sites::Unchecked},
 };
 use alert_raft::RaftNode;
 use alert_runtime::{
@@ -29,7 +31,9 @@ use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 
 use super::{
-    OlderData, report,
+    OlderData,
+    dates::{Dates, MISDATED},
+    report,
     search::{self, Checked, Search},
 };
 use crate::audit::AuditLog;
@@ -67,6 +71,7 @@ pub struct Recheck {
     /// `None` until this node's site first has a maximum age.
     position: Option<Position>,
     pass: Option<Pass>,
+    dates: Dates,
     /// The value of `OlderData::reads` that is dealt with; `None` after a start.
     checked_reads: Option<u64>,
     moved_at: Option<Instant>,
@@ -79,8 +84,22 @@ impl Recheck {
         // With a corrupt file the whole log is checked.
         let whole = |_| Position { log_id: audit.log_id(), sequence: 0, at_ms: 0 };
         let position = older.node.host().run(Lane::Snapshot, read).await.map(|read| read.unwrap_or_else(whole));
-        older.is_armed.store(position.is_some(), SeqCst);
-        Self { audit, position, pass: None, checked_reads: None, moved_at: None }
+        let head = audit.head().borrow().0;
+        let dates = Dates::load(&older.node, head).await;
+        let mut recheck = Self { audit, position, pass: None, dates, checked_reads: None, moved_at: None };
+        if recheck.position.is_some() {
+            recheck.arm(older).await;
+        }
+        recheck
+    }
+
+    /// Lets the node answer from older data.
+    async fn arm(&mut self, older: &OlderData) -> Option<()> {
+        if !older.is_armed.load(SeqCst) {
+            self.dates.begin(&older.node, self.head()).await?;
+            older.is_armed.store(true, SeqCst);
+        }
+        Some(())
     }
 
     fn head(&self) -> u64 {
@@ -135,48 +154,65 @@ impl Recheck {
     }
 
     async fn check(&self, node: &RaftNode, state: ReadHandle, searches: Vec<Search>) -> Option<()> {
-        let (normalisers, site) = (node.storage().state.normalisers(), node.options().node.data_centre.clone());
+        let (normalisers, has_findings) =
+            (node.storage().state.normalisers(), read_command_level(&*state.view).ok()? >= FINDINGS_LEVEL);
         let check = move || {
-            let rules = read_rules(&*state.view)?.ok_or_else(|| ViewError("the state has no rules".into()))?;
+            let view = &*state.view;
+            let rules = read_rules(view)?.ok_or_else(|| ViewError("the state has no rules".into()))?;
+            let erased = Erased::after(view, searches.iter().map(|it| it.record.revision).min().unwrap_or(0))?;
             searches
                 .into_iter()
-                .map(|it| search::check(&state, &rules, normalisers, &site, it))
+                .map(|it| search::check(view, &rules, normalisers, &erased, it))
                 .collect::<Result<Vec<_>, _>>()
         };
         let checked = node.host().run(Lane::Read, check).await;
         let checked = checked.inspect_err(|error| tracing::error!(%error, "failed to check searches again")).ok()?;
+        let here = |finding| {
+            let (name, site) = (node.options().node.name.clone(), node.options().node.data_centre.clone());
+            pb::Finding { node: name, site, ..finding }
+        };
         let mut summary = Summary::default();
-        for Checked { search, queries, hits, mut doubts } in checked {
+        for Checked { search, queries, findings, mut doubts } in checked {
+            if self.dates.is_in_doubt(search.record.sequence) {
+                doubts.insert(MISDATED);
+            }
             summary.queries += queries;
-            let is_clear = hits.is_empty() && doubts.is_empty();
-            for found in hits {
-                match report::hit(node, &self.audit, &search, &found).await? {
-                    true => *summary.results.entry(found.result).or_default() += 1,
-                    false => {
-                        _ = doubts.insert(
-                            "a finding could not be stored: its alert was erased, or has too many unanswered hits",
-                        )
-                    }
+            *summary.results.entry("clear").or_default() +=
+                if findings.is_empty() && doubts.is_empty() { queries } else { 0 };
+            for finding in findings.into_iter().map(here) {
+                *summary.results.entry(result_of(&finding)).or_default() += 1;
+                if has_findings {
+                    summary.findings.push(finding);
+                } else if !report::hit(node, &self.audit, &search, &finding).await? {
+                    doubts
+                        .insert("a finding could not be stored: its alert was erased, or has too many unanswered hits");
                 }
             }
-            *summary.results.entry("clear").or_default() += if is_clear { queries } else { 0 };
             *summary.results.entry("unchecked").or_default() += if doubts.is_empty() { 0 } else { queries };
             for reason in doubts {
+                if has_findings {
+                    let searches = vec![search.named("")];
+                    summary.findings.push(here(pb::Finding { doubt: reason.into(), searches, ..Default::default() }));
+                    continue;
+                }
                 let (node, at_ms) = (node.options().node.name.clone(), search.at_ms);
                 let new = Unchecked { node, searches: 0, from_ms: at_ms, until_ms: at_ms, reason: reason.into() };
                 let known = summary.unchecked.entry(reason).or_insert(new);
                 (known.searches, known.until_ms) = (known.searches + queries, at_ms.max(known.until_ms));
             }
         }
+        report::findings(node, &self.audit, summary.findings).await?;
         for unchecked in summary.unchecked.into_values() {
             report::unchecked(node, &self.audit, unchecked).await?;
         }
         let count = |result| summary.results.get(result).copied().unwrap_or(0);
         let detail = format!(
-            "checked {} searches of older data again: {} missed candidates, {} withdrawn alerts shown, {} not fully checked",
+            "checked {} searches of older data again: {} missed candidates, {} withdrawn alerts shown, \
+             {} changed alerts shown, {} not fully checked",
             summary.queries,
             count("missed"),
             count("withdrawn"),
+            count("changed"),
             count("unchecked")
         );
         tracing::info!("{detail}");
@@ -188,13 +224,23 @@ impl Recheck {
     }
 }
 
+/// The label of `metric::RECHECKS`.
+fn result_of(finding: &pb::Finding) -> &'static str {
+    match finding.differences().next() {
+        Some(pb::AnswerDifference::NewCandidate) => "missed",
+        Some(pb::AnswerDifference::Gone) => "withdrawn",
+        _ => "changed",
+    }
+}
+
 /// The results of one page.
 #[derive(Default)]
 struct Summary {
     queries: u64,
     /// By the label of `metric::RECHECKS`.
     results: BTreeMap<&'static str, u64>,
-    /// By reason.
+    findings: Vec<pb::Finding>,
+    /// The doubts at feature version 5, by reason.
     unchecked: BTreeMap<&'static str, Unchecked>,
 }
 
@@ -208,17 +254,15 @@ impl Duty<Arc<OlderData>> for Recheck {
                 self.note(node, "this node may now answer searches from older data".into()).await?;
                 self.move_to(older, self.head(), time_ms).await?;
                 self.checked_reads = Some(0);
-                older.is_armed.store(true, SeqCst);
+                self.arm(older).await?;
             }
             return Some(INTERVAL);
         };
-        let misdated_from_ms = older.ages.lock().misdated_from_ms;
-        if let Some(from_ms) = misdated_from_ms {
-            let (name, until_ms) = (node.options().node.name.clone(), time_ms);
-            let reason = "its clock was wrong, so searches of older data were checked for the wrong time".into();
-            report::unchecked(node, &self.audit, Unchecked { node: name, searches: 0, from_ms, until_ms, reason })
-                .await?;
-            older.ages.lock().misdated_from_ms = None;
+        self.arm(older).await?;
+        if let Some(sequence) = self.dates.review(older, &self.audit, position.sequence).await? {
+            self.move_to(older, sequence, position.at_ms).await?;
+            (self.pass, self.checked_reads) = (None, None);
+            return Some(Duration::ZERO);
         }
         // In this order: each record up to `head` is of a counted read, and each counted read has ended if none is pending.
         let (head, reads) = (self.head(), older.reads.load(SeqCst));

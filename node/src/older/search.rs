@@ -1,27 +1,23 @@
-//! Checks the search in one audit record, and words its findings as hits.
+//! Checks the search in one audit record.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use alert_api::may_match;
 use alert_core::{
     alert::{
-        AlertId, Caller, RuleSet, Viewer, canonicalise, party,
+        Caller, RuleSet, Viewer, canonicalise,
         rules::lists,
         time::{civil_date, from_ms},
     },
     pb,
     search::{
         Normalisers, query,
-        recheck::{Kind, Past, TIME_MARGIN_MS, recheck},
+        recheck::{Erased, Past, Rechecked, recheck},
     },
-    state::{ViewError, normaliser_in_force, read_erasures_after, read_loss},
+    state::{View, ViewError, normaliser_in_force, read_loss},
 };
-use alert_runtime::backend::{ReadHandle, older::AUDIT_MARK};
+use alert_runtime::backend::older::AUDIT_MARK;
 use prost::Message;
-
-const MISSED: &str = "The search used older data, which lacked this alert, so the officer may not have seen it. \
-    The store found this candidate afterwards, and nobody has confirmed it.";
-const WITHDRAWN: &str = "The search used older data, and showed this alert after it had ended or been restricted. \
-    Check whether any action was taken.";
 
 /// A search that was answered from older data.
 pub struct Search {
@@ -41,6 +37,18 @@ impl Search {
         Some(Caller { country: country?.code, authority, system, role: role.parse().ok()? })
     }
 
+    /// As a finding names it. `key` is that of one query of a batch.
+    pub fn named(&self, key: &str) -> pb::CheckedSearch {
+        pb::CheckedSearch {
+            search_id: self.record.search_id.clone(),
+            receipt: self.record.receipt.clone(),
+            at: Some(from_ms(self.at_ms)),
+            authority: self.record.caller.as_ref().map(|it| pb::Code::new(lists::AUTHORITY, &it.authority)),
+            officer: self.record.context.clone().unwrap_or_default().officer_ref,
+            key: key.replace(char::is_control, " "),
+        }
+    }
+
     /// The queries to this store, as a batch; `None` if the record does not have them.
     fn queries(&self, rules: &RuleSet) -> Option<pb::SearchBatchRequest> {
         let asked = self.record.asked_hash.is_empty().then_some(&self.record.asked[..])?;
@@ -54,98 +62,74 @@ impl Search {
     }
 }
 
-pub struct Found {
-    pub hit: pb::Hit,
-    pub was_shown: bool,
-    /// The label of `metric::RECHECKS`.
-    pub result: &'static str,
-}
-
 pub struct Checked {
     pub search: Search,
     pub queries: u64,
-    pub hits: Vec<Found>,
+    /// Each names this search alone, and has no node or site yet.
+    pub findings: Vec<pb::Finding>,
     /// Why the check is incomplete.
     pub doubts: BTreeSet<&'static str>,
 }
 
-/// Checks a search at `site` against `state`, with the rights that its caller has there.
-pub fn check(
-    state: &ReadHandle,
-    rules: &RuleSet,
-    normalisers: Normalisers,
-    site: &str,
-    search: Search,
-) -> Result<Checked, ViewError> {
-    let (view, record, mut hits, mut doubts) = (&*state.view, &search.record, Vec::new(), BTreeSet::new());
-    let (Some(caller), Some(batch)) = (search.caller(), search.queries(rules)) else {
-        return Ok(Checked { search, queries: 1, hits, doubts: ["the audit record does not have the query"].into() });
-    };
-    let shown = BTreeSet::from_iter(record.disclosed.iter().filter_map(|it| it.alert_id.parse::<AlertId>().ok()));
-    for erasure in read_erasures_after(view, record.revision)? {
-        if shown.contains(&erasure.id) && erasure.at_ms <= search.at_ms + TIME_MARGIN_MS {
-            doubts.insert("an alert was shown after its erasure");
-        } else if !shown.contains(&erasure.id) && erasure.at_ms + TIME_MARGIN_MS >= search.at_ms {
-            doubts.insert("an alert was erased before these searches could be checked against it");
+impl Checked {
+    fn add(&mut self, Rechecked { findings, doubt }: Rechecked, key: &str, query: Option<&pb::Query>) {
+        self.doubts.extend(doubt);
+        for finding in findings {
+            let (search, query) = (self.search.named(key), query.map(describe).unwrap_or_default());
+            self.findings.push(pb::Finding {
+                query,
+                authority: search.authority.clone(),
+                searches: vec![search],
+                ..finding
+            });
         }
     }
-    if read_loss(view)?.is_some() {
-        doubts.insert("a restore or recovery may have lost changes that these searches lacked");
-    }
-    let context = record.context.clone().unwrap_or_default();
-    let purpose = context.purpose.unwrap_or_default().value;
-    let viewer =
-        Viewer::of_authority(caller.clone(), None, rules).for_purpose(Some(rules.resolve(lists::PURPOSE, &purpose)));
+}
+
+/// Checks a search against `view`, with the rights that its caller has there.
+pub fn check(
+    view: &dyn View,
+    rules: &RuleSet,
+    normalisers: Normalisers,
+    erased: &Erased,
+    search: Search,
+) -> Result<Checked, ViewError> {
+    let mut checked = Checked { search, queries: 1, findings: Vec::new(), doubts: BTreeSet::new() };
+    let Search { record, at_ms } = &checked.search;
+    let (Some(caller), Some(batch)) = (checked.search.caller(), checked.search.queries(rules)) else {
+        return Ok(Checked { doubts: ["the audit record does not have the query"].into(), ..checked });
+    };
+    let shown =
+        BTreeMap::from_iter(record.disclosed.iter().filter_map(|it| Some((it.alert_id.parse().ok()?, it.version))));
+    let purpose = record.context.clone().unwrap_or_default().purpose.unwrap_or_default().value;
+    let viewer = Viewer::of_authority(caller, None, rules).for_purpose(Some(rules.resolve(lists::PURPOSE, &purpose)));
     let past = Past {
         viewer: &viewer,
         revision: record.revision,
-        at_ms: search.at_ms,
+        at_ms: *at_ms,
         max_candidates: batch.max_candidates,
         shown: &shown,
     };
-    let (normaliser, queries) = (normaliser_in_force(rules, normalisers)?, batch.queries.len() as u64);
+    if read_loss(view)?.is_some() {
+        checked.doubts.insert("a restore or recovery may have lost changes that these searches lacked");
+    }
+    let may_match = |label: &_| batch.queries.iter().any(|it| may_match(it.query.as_ref(), label, rules));
+    checked.add(erased.recheck(view, &past, may_match)?, "", None);
+    checked.queries = batch.queries.len() as u64;
+    let normaliser = normaliser_in_force(rules, normalisers)?;
     for pb::KeyedQuery { key, query } in batch.queries {
         let mut query = query.unwrap_or_default();
         canonicalise(&mut query, rules);
         // A query of a batch that is not valid was refused, so it cleared nobody.
-        let Ok(mut parsed) = query::parse(&query, civil_date(search.at_ms).year, normaliser) else { continue };
+        let Ok(mut parsed) = query::parse(&query, civil_date(past.at_ms).year, normaliser) else { continue };
         parsed.read_codes(rules);
-        for finding in recheck(view, rules, &parsed, &past)? {
-            let (result, what, reason) = match finding.kind {
-                Kind::Missed => ("missed", "not shown", MISSED),
-                Kind::Withdrawn => ("withdrawn", "wrongly shown", WITHDRAWN),
-                Kind::Unclear => {
-                    doubts.insert("an agreement or a rule now hides an alert that was shown, or may have been missed");
-                    continue;
-                }
-            };
-            let report = pb::HitReport {
-                place: Some(pb::Place { text: format!("{site}: {what} (second check)"), ..Default::default() }),
-                time: Some(from_ms(search.at_ms)),
-                circumstances: describe(&key, &query),
-                ..Default::default()
-            };
-            let hit = pb::Hit {
-                alert_id: finding.id.to_string(),
-                version_seen: finding.version,
-                search_id: record.search_id.clone(),
-                receipt: record.receipt.clone(),
-                outcome: Some(pb::Code { list: "hit-outcome".into(), value: "not-possible".into() }),
-                reason_not_possible: reason.into(),
-                report: Some(report),
-                reported_by: Some(pb::Party::new(party::canonical(&caller.country))),
-                reporting_authority: Some(pb::Code { list: "authority".into(), value: caller.authority.clone() }),
-                conversation: vec![pb::HitMessage { sent_by: context.officer_ref.clone(), ..Default::default() }],
-                ..Default::default()
-            };
-            hits.push(Found { hit, was_shown: finding.kind == Kind::Withdrawn, result });
-        }
+        checked.add(recheck(view, rules, &parsed, &past)?, &key, Some(&query));
     }
-    Ok(Checked { search, queries, hits, doubts })
+    Ok(checked)
 }
 
 /// The query in words, so that the bureau can compare it with the alert.
-fn describe(key: &str, query: &pb::Query) -> String {
+fn describe(query: &pb::Query) -> String {
     let pb::Query { document, mrz, person, vehicle, object, any_number, .. } = query.clone();
     let (document, person, vehicle) =
         (document.unwrap_or_default(), person.unwrap_or_default(), vehicle.unwrap_or_default());
@@ -166,8 +150,7 @@ fn describe(key: &str, query: &pb::Query) -> String {
         ("engine", vehicle.engine_number),
         ("object", object.unwrap_or_default().number),
         ("number", any_number),
-        ("batch key", key.into()),
     ];
     let given = parts.into_iter().filter(|(_, value)| !value.is_empty()).map(|(what, value)| format!("{what} {value}"));
-    format!("Searched for: {}", Vec::from_iter(given).join(", ")).replace(char::is_control, " ")
+    Vec::from_iter(given).join(", ").replace(char::is_control, " ")
 }

@@ -1,6 +1,8 @@
 //! Search queries.
 
-use crate::v1::{DocumentQuery, GetRequest, NumberPlate, PartialDate, PersonQuery, Query, SearchRequest, VehicleQuery};
+use crate::v1::{
+    DocumentQuery, GetRequest, NumberPlate, PartialDate, PersonQuery, Query, SearchRequest, Traveller, VehicleQuery,
+};
 
 impl Query {
     /// A person by name. The words may be in any order and script.
@@ -39,6 +41,23 @@ impl Query {
     /// A number of any kind.
     pub fn any_number(number: impl Into<String>) -> Self {
         Self { any_number: number.into(), ..Default::default() }
+    }
+
+    /// False if it has only numbers, whose search takes microseconds.
+    pub fn may_have_name(&self) -> bool {
+        self.person.is_some() || !self.mrz.is_empty()
+    }
+
+    /// The person that it asks for, for a hit report. `None` if it has no name, document or MRZ.
+    pub fn traveller(&self) -> Option<Traveller> {
+        let traveller = Traveller {
+            name: self.person.as_ref().map(|it| it.names.join(" ")).unwrap_or_default(),
+            birth_date: self.person.as_ref().and_then(|it| it.birth_date),
+            documents: Vec::from_iter(self.document.clone()),
+            mrz: self.mrz.clone(),
+            ..Default::default()
+        };
+        (traveller != Traveller::default()).then_some(traveller)
     }
 }
 

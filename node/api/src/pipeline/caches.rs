@@ -6,9 +6,9 @@ use std::{
 };
 
 use alert_core::{
-    alert::{Label, LabelId, RuleSet, Sight, Viewer},
-    search::LabelSource,
-    state::{FLOOR_LEVEL, Meta, Origin, RuleCache, View, ViewError, read_command_level, read_label},
+    alert::{AlertId, Label, LabelId, RuleSet, Sight, Viewer},
+    search::{LabelSource, Normaliser, sieve::SingleIndex},
+    state::{FLOOR_LEVEL, Meta, Origin, RuleCache, View, ViewError, read_command_level, read_label, read_version},
 };
 use parking_lot::{Mutex, RwLock};
 
@@ -17,6 +17,8 @@ use super::{
     viewers::Viewers,
 };
 use crate::errors::{ApiError, ApiResult, ErrorCode};
+
+const CHANGED_ALERTS_MAX: usize = 1024;
 
 /// Rules by the revision at which they last changed; labels by number.
 #[derive(Default)]
@@ -27,6 +29,8 @@ pub struct Caches {
     labels: RwLock<(u64, BTreeMap<LabelId, Arc<Label>>)>,
     origins: Mutex<Origins>,
     pub viewers: Viewers,
+    /// The versions that the latest revisions made, by epoch, revision and normaliser. Every list under watch needs each.
+    changed: Mutex<BTreeMap<(u64, u64, u32), Arc<SingleIndex>>>,
 }
 
 /// The origins of the first `labels` labels of an epoch.
@@ -62,6 +66,27 @@ impl Caches {
             known.labels = id + 1;
         }
         Ok(Arc::clone(&known.origins))
+    }
+
+    /// The index of the version that `revision` made; `None` if that version has been erased since.
+    pub(crate) fn changed_alert(
+        &self,
+        (epoch, revision): (u64, u64),
+        normaliser: Normaliser,
+        view: &dyn View,
+        (id, version): (AlertId, u64),
+    ) -> Result<Option<Arc<SingleIndex>>, ViewError> {
+        let key = (epoch, revision, normaliser.version());
+        if let Some(index) = self.changed.lock().get(&key) {
+            return Ok(Some(index.clone()));
+        }
+        let Some(stored) = read_version(view, id, version)? else { return Ok(None) };
+        let (index, mut changed) = (Arc::new(SingleIndex::new(id, &stored, normaliser)?), self.changed.lock());
+        if changed.len() >= CHANGED_ALERTS_MAX {
+            changed.pop_first();
+        }
+        changed.insert(key, index.clone());
+        Ok(Some(index))
     }
 
     /// Labels as `view` knows them.

@@ -125,6 +125,11 @@ impl Outline {
     }
 }
 
+/// False if `query` finds no alert with this label, whatever its names and numbers.
+pub fn may_match(query: Option<&pb::Query>, label: &Label, rules: &RuleSet) -> bool {
+    Interest::of_query(query).is_none_or(|interest| Outline::like(label).may_answer(&interest, rules))
+}
+
 impl Extent {
     pub fn of_source(source: &str) -> Self {
         Self { sources: Sources::One(source.into()), outlines: BTreeSet::new() }

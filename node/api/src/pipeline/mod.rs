@@ -11,7 +11,7 @@ pub(super) mod cluster_quota;
 mod disk_space;
 pub(super) mod erased;
 pub(crate) mod extent;
-mod gaps;
+pub(super) mod gaps;
 pub(super) mod gathering;
 pub(super) mod group;
 pub(super) mod officer;

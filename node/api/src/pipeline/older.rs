@@ -56,25 +56,24 @@ impl Api {
         answer(self.look_at(call, handle, level, Some(older))?).await
     }
 
-    /// For the rules, which a caller needs to show a candidate. After a restart, even the local level has no state.
-    pub(crate) async fn reading_or_older(&self, call: &Call, options: Option<&pb::ReadOptions>) -> ApiResult<Reading> {
-        let reading = self.reading(call, options).await;
-        if reading.as_ref().is_err_and(|error| is_stale(error))
-            && self.asked_level(call, options)? == Level::Local
-            && let level = Level::Bounded(self.options().bounded_default)
-            && let Some((states, accepted)) = self.older_states_for(call, level)
-            && let Ok((handle, older)) = states.read(accepted)
-        {
-            return self.look_at(call, handle, level, Some(older));
-        }
-        reading
+    /// After a restart without a quorum, even the local level has no state, and fails with `error`. A port then serves its
+    /// older data to the reads that show a candidate. A search must ask for that, to get its second check.
+    pub(super) fn local_after_restart(&self, call: &Call, error: Box<ApiError>) -> ApiResult<Reading> {
+        let applies = is_stale(&error) && !call.operation.search && may_have_older(call);
+        let Some(states) = self.older_states().get().filter(|_| applies) else { return Err(error) };
+        let (handle, older) = states.read(call.accepts_age.unwrap_or(Duration::MAX)).map_err(|_| error)?;
+        self.look_at(call, handle, Level::Local, Some(older))
     }
 
-    /// Partners never get older data, and neither does a call that another store relays.
     fn older_states_for(&self, call: &Call, level: Level) -> Option<(&Arc<dyn OlderStates>, Duration)> {
-        let applies = matches!(level, Level::Bounded(_)) && !call.is_partner() && !call.context.message.relayed;
+        let applies = matches!(level, Level::Bounded(_)) && may_have_older(call);
         self.older_states().get().zip(call.accepts_age).filter(|_| applies)
     }
+}
+
+/// Partners never get older data, and neither does a call that another store relays.
+fn may_have_older(call: &Call) -> bool {
+    !call.is_partner() && !call.context.message.relayed
 }
 
 fn explained(mut error: Box<ApiError>, why: &str) -> Box<ApiError> {

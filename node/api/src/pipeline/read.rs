@@ -60,9 +60,13 @@ pub struct Reading {
 }
 
 impl Reading {
+    pub(crate) fn has_level(&self, level: u32) -> ApiResult<bool> {
+        Ok(read_command_level(&*self.handle.view)? >= level)
+    }
+
     /// Rejects a call that needs a feature version above the one that the cluster holds.
     pub(crate) fn require_level(&self, level: u32) -> ApiResult<()> {
-        if read_command_level(&*self.handle.view)? >= level {
+        if self.has_level(level)? {
             return Ok(());
         }
         let message = format!("this call needs feature version {level}; run 'alertctl cluster finalise-upgrade' first");
@@ -132,6 +136,7 @@ impl Api {
                 let handle = ReadHandle { without_quorum: true, ..self.state(call, level).await? };
                 Ok(Reading { may_be_old: true, ..self.look(call, handle, level)? })
             }
+            Err(error) if level == Level::Local => self.local_after_restart(call, error),
             other => other,
         }
     }

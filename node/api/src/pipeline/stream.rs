@@ -3,7 +3,10 @@
 
 use std::{pin::Pin, sync::Arc, task::Waker};
 
-use alert_core::operations::{Declared, Operation};
+use alert_core::{
+    operations::{Declared, Operation},
+    pb,
+};
 use alert_proto::TraceContext;
 use alert_runtime::backend::Deadline;
 use futures::{Stream, StreamExt, TryStreamExt, stream};
@@ -75,7 +78,7 @@ impl Api {
             Call::enter_traced(self, operation, peer, officer, deadline::of_step(deadline), trace, message).await?;
         (call.run, call.accepts_age) = (run, accepts_age);
         let admitted = self.admission().count_caller(call.caller_key(), 1, self.now()).and_then(|()| {
-            let class = if operation.search { Class::Batch } else { Class::Feed };
+            let class = if operation.is::<pb::SearchBatchRequest>() { Class::Batch } else { Class::Feed };
             operation.is_read().then(|| self.admission().enter(class, call.account())).transpose()
         });
         let _ticket = admitted.inspect_err(|error| {

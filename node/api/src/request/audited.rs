@@ -49,13 +49,17 @@ kept! {
         let hit = asked.hit.clone().map(|hit| pb::Hit {
             reason_not_possible: String::new(),
             report: None,
+            traveller: None,
             conversation: Vec::new(),
             ..hit
         });
         pb::ReportHitRequest { hit, ..Default::default() }
     };
     AnswerHitRequest = |asked| pb::AnswerHitRequest { hit_id: asked.hit_id.clone(), ..Default::default() };
-    ConverseRequest = |asked| pb::ConverseRequest { hit_id: asked.hit_id.clone(), ..Default::default() };
+    ConverseRequest = |asked| pb::ConverseRequest { text: String::new(), ..asked.clone() };
+    CloseFindingRequest = |asked| pb::CloseFindingRequest { note: String::new(), ..asked.clone() };
+    // Each search of a watch has a record with its query.
+    WatchListRequest = |asked| pb::WatchListRequest { until: asked.until, ..Default::default() };
     AwaitBackupRequest = |_| ();
     ReadBackupRequest = |asked| pb::ReadBackupRequest { session: String::new(), ..asked.clone() };
     EndBackupRequest = |asked| pb::EndBackupRequest { session: String::new(), ..asked.clone() };
@@ -115,6 +119,7 @@ mod tests {
         let restriction = pb::Restriction { decision: words(), ..Default::default() };
         let hit = pb::Hit {
             reason_not_possible: words(),
+            traveller: Some(pb::Traveller { name: words(), ..Default::default() }),
             conversation: vec![pb::HitMessage { text: words(), ..Default::default() }],
             ..Default::default()
         };

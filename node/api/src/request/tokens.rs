@@ -19,7 +19,7 @@ use crate::errors::{ApiError, ApiResult, ErrorCode};
 /// Format byte of the tokens of this version.
 const FORMAT: u8 = 1;
 const NONCE_BYTES: usize = 24;
-/// Longest token that is looked at.
+/// Longest token that is looked at. That of a list under watch is bounded by the size of a request.
 const TOKEN_BYTES_MAX: usize = 4096;
 
 /// What a token is for. A token of one kind is refused where another is expected.
@@ -40,6 +40,8 @@ pub enum TokenKind {
     HitChanges = b'c',
     /// Where a list of erasures goes on.
     Erasures = b'x',
+    /// Where a list under watch goes on, with its last results.
+    ListWatch = b'w',
 }
 
 /// Seals and opens tokens. Every node of a cluster holds the same key. Clones share it.
@@ -110,22 +112,22 @@ impl TokenSealer {
         token
     }
 
-    /// The position in a token of this cluster, kind and epoch. Receipts and remote hits are valid in every epoch,
-    /// because they refer to nothing in the state.
+    /// The position in a token of this cluster, kind and epoch. A receipt is valid in every epoch, because it refers to
+    /// nothing in the state. So is the token of a list under watch, which has its own epoch.
     ///
     /// # Errors
     /// `TOKEN_INVALID` for anything that was not sealed here for this use, `TOKEN_EPOCH` for another epoch.
     pub fn open<T: DeserializeOwned>(&self, kind: TokenKind, cluster: &ClusterAbout, token: &[u8]) -> ApiResult<T> {
         let body = self.unseal(kind, cluster, token).ok_or_else(|| ApiError::plain(ErrorCode::TokenInvalid))?;
         let body: Body<T> = codec::decode(&body).map_err(|_| ApiError::plain(ErrorCode::TokenInvalid))?;
-        if body.epoch != cluster.epoch && kind != TokenKind::Receipt {
+        if body.epoch != cluster.epoch && !matches!(kind, TokenKind::Receipt | TokenKind::ListWatch) {
             return Err(ApiError::plain(ErrorCode::TokenEpoch));
         }
         Ok(body.position)
     }
 
     fn unseal(&self, kind: TokenKind, cluster: &ClusterAbout, token: &[u8]) -> Option<Vec<u8>> {
-        if token.len() > TOKEN_BYTES_MAX {
+        if token.len() > TOKEN_BYTES_MAX && kind != TokenKind::ListWatch {
             return None;
         }
         let rest = token.strip_prefix(&[FORMAT])?;

@@ -8,7 +8,7 @@ use std::{
 use alert_core::{
     alert::time::from_ms,
     pb,
-    search::{Batch, SearchLimits, query::ParsedQuery},
+    search::{Batch, SearchLimits, clearance, query::ParsedQuery},
 };
 use alert_runtime::{
     backend::Deadline,
@@ -41,9 +41,8 @@ impl Asked {
         Arc::new(Self { request, remote: OnceLock::new() })
     }
 
-    /// False if it has only numbers, whose search takes microseconds.
     pub fn may_have_name(&self) -> bool {
-        self.request.query.as_ref().is_some_and(|query| query.person.is_some() || !query.mrz.is_empty())
+        self.request.query.as_ref().is_some_and(pb::Query::may_have_name)
     }
 
     pub fn interest(&self) -> Option<Interest> {
@@ -153,7 +152,7 @@ impl Work {
             let mut batch = Batch::new(view, reading.normaliser, &reading.viewer, &labels, profile)?
                 .in_force(&reading.rules, reading.moment());
             while let Some((position, query)) = self.waiting.pop() {
-                let result = search(&mut batch, reading, &self.asked[position], query);
+                let result = search(api, &mut batch, reading, &self.asked[position], query);
                 if let Some(found) = result.as_ref().ok().filter(|found| !found.disclosed.is_empty()) {
                     bytes += found.sources.iter().map(|source| source.encoded_len()).sum::<usize>();
                 }
@@ -168,13 +167,17 @@ impl Work {
 }
 
 /// One answer for each source: this store's own, and "not entitled" for those asked for that it does not hold.
-fn search(batch: &mut Batch<'_>, reading: &Reading, asked: &Asked, query: ParsedQuery) -> ApiResult<Found> {
+fn search(api: &Api, batch: &mut Batch<'_>, reading: &Reading, asked: &Asked, query: ParsedQuery) -> ApiResult<Found> {
     let pb::SearchRequest { sources: named, max_candidates, .. } = &asked.request;
     let is_own = |source: &String| source.eq_ignore_ascii_case(reading.rules.own_source());
     let (mut sources, mut disclosed, mut second_look) = (Vec::new(), Vec::new(), None);
     if named.is_empty() || named.iter().any(is_own) {
         let found = batch.search(&query, SearchLimits { max_candidates: *max_candidates, except: None })?;
+        let is_visible = |hit| api.find_hit(reading, hit).map(|it| it.is_some());
+        let clearances = found.found.iter().map(|it| clearance::latest(&*reading.handle.view, &query, it, is_visible));
+        let clearances = clearances.collect::<ApiResult<Vec<_>>>()?;
         sources = source_answers(reading, found, asked.interest().as_ref(), &mut disclosed)?;
+        sources[0].candidates.iter_mut().zip(clearances).for_each(|(it, clearance)| it.clearance = clearance);
         second_look = batch.needs_second_look();
     }
     sources.extend(named.iter().filter(|source| !is_own(source)).map(|source| pb::SourceAnswer {

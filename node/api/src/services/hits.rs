@@ -5,11 +5,14 @@ use std::sync::Arc;
 use alert_core::{
     alert::{
         AlertId, Label, Partition, Sight, StoredAlert, canonicalise, party,
+        rules::lists,
+        time::civil_date,
         validate::{validate_hit, validate_relayed_hit},
     },
+    limits::{LIST_ITEMS_MAX, QUERY_TEXT_BYTES_MAX},
     pb,
     state::{
-        HitStatus, Hits,
+        DIFFERENCES_LEVEL, HitStatus, Hits,
         command::{Command, Done},
         exchange::read_delivery,
         family::Family,
@@ -32,8 +35,11 @@ use crate::{
         worker::Gone,
         write::Judged,
     },
-    services::live::RemoteId,
+    services::live::{RemoteId, untrusted::clean},
 };
+
+/// As many as a traveller of a passenger list can have.
+const TRAVELLER_DOCUMENTS_MAX: usize = 16;
 
 /// A hit that was given out, for the audit log.
 pub(super) fn given(hit: &pb::Hit) -> pb::AuditDisclosure {
@@ -53,25 +59,71 @@ pub(super) enum Part {
     Reporter,
 }
 
+/// A hit as one caller may know it.
+pub(super) struct ShownHit {
+    pub hit: pb::Hit,
+    pub status: HitStatus,
+    pub part: Part,
+}
+
+/// Sets the fields of a new hit that need feature version 6, which an earlier release would drop. Nothing about the
+/// traveller is refused, because that would lose the hit.
+pub(crate) fn complete(hit: &mut pb::Hit, reading: &Reading) -> ApiResult<()> {
+    let is_enabled = reading.has_level(DIFFERENCES_LEVEL)?;
+    hit.purpose = reading.viewer.purpose().filter(|_| is_enabled).map(|it| pb::Code::new(lists::PURPOSE, it));
+    hit.agreement_id = reading.agreement.as_ref().filter(|_| is_enabled).map(|it| it.id.clone()).unwrap_or_default();
+    hit.traveller.take_if(|_| !is_enabled);
+    let Some(traveller) = &mut hit.traveller else { return Ok(()) };
+    if traveller.mrz.len() <= QUERY_TEXT_BYTES_MAX
+        && let Ok(zone) = reading.normaliser.asked_zone(&traveller.mrz, civil_date(reading.now_ms).year)
+    {
+        if traveller.name.is_empty() {
+            traveller.name = [zone.secondary, zone.primary].concat().join(" ");
+        }
+        if traveller.documents.iter().all(|it| it.number != zone.document_number) {
+            let issuing_country = party::lookup(&zone.issuing_country).map(|it| pb::Party::new(it.code));
+            traveller
+                .documents
+                .insert(0, pb::DocumentQuery { number: zone.document_number, issuing_country, r#type: None });
+        }
+    }
+    traveller.documents.truncate(TRAVELLER_DOCUMENTS_MAX);
+    clean(traveller, QUERY_TEXT_BYTES_MAX, true);
+    Ok(())
+}
+
+fn is_under_own_agreement(reading: &Reading, hit: &pb::Hit) -> bool {
+    reading.viewer.agreement().is_some_and(|it| it.id == hit.agreement_id)
+}
+
+/// A partner's notices were written under its terms of their time, so it keeps them when it loses covert alerts.
+pub(super) fn reads_covert_notices(reading: &Reading, hit: &pb::Hit) -> bool {
+    reading.viewer.sees_covert() || is_under_own_agreement(reading, hit)
+}
+
 impl Api {
-    /// The hit and the caller's part in it; a hit that is none of the caller's business answers as a missing one.
-    pub(super) fn find_hit(&self, reading: &Reading, id: AlertId) -> ApiResult<Option<(pb::Hit, Part)>> {
-        let Some(hit) = read_hit(&*reading.handle.view, id)? else { return Ok(None) };
-        let part = self.part(reading, id, &hit)?;
-        Ok(part.map(|part| (hit, part)))
+    /// A hit that is none of the caller's business answers as a missing one.
+    pub(super) fn find_hit(&self, reading: &Reading, id: AlertId) -> ApiResult<Option<ShownHit>> {
+        let Some(mut hit) = read_hit(&*reading.handle.view, id)? else { return Ok(None) };
+        let mut status = HitStatus::read(&*reading.handle.view, id)?;
+        let reads_all = reads_covert_notices(reading, &hit);
+        status.narrow(&mut hit, reads_all);
+        Ok(self.part(reading, id, &hit, &status)?.map(|part| ShownHit { hit, status, part }))
     }
 
     /// The owner goes by the alert as it is; a reporter by the version that the hit is about, whatever the alert has become
-    /// since. Its authority may have open desks, or other agreements, that knew of no such alert.
-    fn part(&self, reading: &Reading, id: AlertId, hit: &pb::Hit) -> ApiResult<Option<Part>> {
+    /// since. Its authority may have open desks, or other agreements, that knew of no such alert. A partner keeps a hit
+    /// under the agreement that it was reported under, whatever its terms have become.
+    fn part(&self, reading: &Reading, id: AlertId, hit: &pb::Hit, status: &HitStatus) -> ApiResult<Option<Part>> {
         let caller = reading.viewer.caller();
         let is_reporter = hit.reported_by.as_ref().is_some_and(|by| by.code == party::canonical(&caller.country))
             && hit.reporting_authority.as_ref().is_some_and(|authority| authority.value == caller.authority);
-        let status = HitStatus::read(&*reading.handle.view, id)?;
+        let is_own_agreement = is_under_own_agreement(reading, hit);
         let detached = status.detached;
         if let Some(seen) = status.remnant_of() {
-            let may_know = reading.viewer.is_concerned(&*self.labels(reading).get(seen)?);
-            return Ok((is_reporter && may_know).then_some(Part::Reporter));
+            let may_know = is_own_agreement || reading.viewer.is_concerned(&*self.labels(reading).get(seen)?);
+            // Its only message may be a covert notice.
+            return Ok((is_reporter && may_know && !hit.conversation.is_empty()).then_some(Part::Reporter));
         }
         let Some(label) = self.label_of(reading, hit)?.filter(|_| detached.is_none()) else {
             // The alert is purged, or a live source's. A gateway bureau stands in for its owner, as for stored ones.
@@ -94,7 +146,7 @@ impl Api {
             return Ok(None);
         }
         let seen = self.label_seen(reading, hit)?;
-        Ok(seen.is_some_and(|seen| reading.viewer.is_concerned(&seen)).then_some(Part::Reporter))
+        Ok(seen.is_some_and(|seen| is_own_agreement || reading.viewer.is_concerned(&seen)).then_some(Part::Reporter))
     }
 
     /// The label of the current version of the alert that a hit is on, seen or not.
@@ -139,35 +191,55 @@ impl Api {
         pb::Hit { receipt: self.receipt_for(call, &Receipt(hit.receipt.clone())), ..hit }
     }
 
-    /// Adds a message to a hit's conversation.
+    /// Adds a message to a hit's conversation, or marks notices as read, or both.
     async fn add_message(
         &self,
         call: &Call,
         hit_id: &str,
         text: &str,
-        may: impl Fn(Part) -> bool,
         answers: bool,
+        notice_ids: &[u64],
     ) -> ApiResult<pb::HitResponse> {
-        let id = parse_id("hit_id", hit_id)?;
-        if text.trim().is_empty() {
+        let (id, has_text) = (parse_id("hit_id", hit_id)?, !text.trim().is_empty());
+        if !has_text && notice_ids.is_empty() {
             return Err(ApiError::field("text", "REQUIRED", "the message text is required"));
+        }
+        if notice_ids.len() > LIST_ITEMS_MAX {
+            return Err(ApiError::field("notice_ids", "TOO_MANY", format!("at most {LIST_ITEMS_MAX} ids are allowed")));
         }
         let text = free_text("text", text)?;
         let reading = self.reading_at(call, Level::Linearizable).await?;
+        if !has_text {
+            reading.require_level(DIFFERENCES_LEVEL)?;
+        }
         let message = pb::HitMessage {
             from: Some(pb::Party { code: party::canonical(&call.caller().country) }),
             text,
             sent_by: call.context.message.officer_ref.clone(),
-            sent_at: None,
-        };
+            ..Default::default()
+        }
+        .encode_to_vec();
+        let has_notice = |hit: &pb::Hit, id| hit.conversation.iter().flat_map(|it| &it.notice).any(|it| it.id == id);
         let judged = match self.find_hit(&reading, id)? {
             None => Err(ApiError::not_found("hit")),
-            Some((_, part)) if !may(part) => {
+            Some(found) if answers && found.part != Part::Owner => {
                 Err(ApiError::new(ErrorCode::NotOwner, "only the bureau that owns the alert may answer a hit"))
             }
-            Some(_) => Ok((Command::HitMessage { id, message: message.encode_to_vec(), answers }, Vec::new())),
+            Some(found) if let Some(unknown) = notice_ids.iter().find(|id| !has_notice(&found.hit, **id)) => {
+                let message = format!("the hit has no notice {unknown}; read the hit again");
+                Err(ApiError::field("notice_ids", "INVALID", message))
+            }
+            // At feature version 5 the message itself marks them as read.
+            Some(_) if notice_ids.is_empty() || !reading.has_level(DIFFERENCES_LEVEL)? => {
+                Ok(Command::HitMessage { id, message, answers })
+            }
+            Some(_) => Ok(Command::AcknowledgeNotices {
+                id,
+                notice_ids: notice_ids.to_vec(),
+                message: has_text.then_some(message),
+            }),
         };
-        self.change_hit(call, reading, judged).await
+        self.change_hit(call, reading, judged.map(|command| (command, Vec::new()))).await
     }
 
     /// Proposes a change of a hit and reads it back.
@@ -178,7 +250,7 @@ impl Api {
 
     async fn read_back_hit(&self, call: &Call, mut reading: Reading, done: &Done) -> ApiResult<pb::HitResponse> {
         reading.handle.view = self.applied_here(call).await?;
-        let hit = self.find_hit(&reading, done.id)?.map(|(hit, _)| hit);
+        let hit = self.find_hit(&reading, done.id)?.map(|it| it.hit);
         let changed = hit.as_ref().map(given);
         let answer = self.written_all(call, done.revision, changed.into_iter().collect()).await?;
         Ok(pb::HitResponse { answer: Some(answer), hit: hit.map(|hit| self.shown(call, hit)) })
@@ -205,6 +277,7 @@ impl Operate for pb::ReportHitRequest {
         let caller = call.caller();
         let relayed_id = hit.id.parse().ok().filter(|_| is_relayed);
         let receipt = api.receipt_from(call, "hit.receipt", &hit.receipt)?.0;
+        complete(&mut hit, &reading)?;
         let hit = pb::Hit {
             id: String::new(),
             receipt,
@@ -230,13 +303,13 @@ impl Operate for pb::ReportHitRequest {
 
 impl Operate for pb::AnswerHitRequest {
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        api.add_message(call, &self.hit_id, &self.text, |part| part == Part::Owner, true).await
+        api.add_message(call, &self.hit_id, &self.text, true, &[]).await
     }
 }
 
 impl Operate for pb::ConverseRequest {
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        api.add_message(call, &self.hit_id, &self.text, |_| true, false).await
+        api.add_message(call, &self.hit_id, &self.text, false, &self.notice_ids).await
     }
 }
 
@@ -244,7 +317,7 @@ impl Operate for pb::GetHitRequest {
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let id = parse_id("hit_id", &self.hit_id)?;
         let reading = api.reading(call, self.read.as_ref()).await?;
-        let (hit, _) = api.find_hit(&reading, id)?.ok_or_else(|| ApiError::not_found("hit"))?;
+        let hit = api.find_hit(&reading, id)?.ok_or_else(|| ApiError::not_found("hit"))?.hit;
         let answer = api.disclose(call, &reading, vec![given(&hit)]).await?;
         Ok(pb::HitResponse { answer: Some(answer), hit: Some(api.shown(call, hit)) })
     }
@@ -285,8 +358,8 @@ impl Api {
                 None => Hits::Concerning(&state.viewer),
             };
             scan_hits(&*state.handle.view, hits, after, |id| -> ApiResult<bool> {
-                if let Some((hit, _)) = finder.find_hit(state, id)?
-                    && let due_ms = HitStatus::read(&*state.handle.view, id)?.due_ms(&hit)
+                if let Some(ShownHit { hit, status, .. }) = finder.find_hit(state, id)?
+                    && let due_ms = status.due_ms(&hit)
                     && (!unanswered_only || due_ms.is_some_and(|due_ms| !overdue || due_ms <= state.now_ms))
                 {
                     room.take(hit.encoded_len());

@@ -11,7 +11,7 @@ use alert_core::{
 use alert_runtime::limits::ANSWER_BYTES_MAX;
 use prost::Message;
 
-use super::hits::{Part, given};
+use super::hits::{Part, ShownHit, given};
 use crate::{
     admission::Class,
     errors::{ApiError, ApiResult},
@@ -42,7 +42,7 @@ impl Operate for pb::GetInboxRequest {
     }
 }
 
-fn abridged(hit: pb::Hit) -> pb::Hit {
+pub(super) fn abridged(hit: pb::Hit) -> pb::Hit {
     let report = hit.report.map(|it| pb::HitReport {
         place: it.place,
         time: it.time,
@@ -57,10 +57,14 @@ impl Api {
         let (view, mut ranked) = (&*reading.handle.view, BTreeMap::new());
         let mut rank = |id| -> ApiResult<bool> {
             gone.check()?;
-            if let Some((hit, part)) = self.find_hit(reading, id)? {
-                let status = HitStatus::read(view, id)?;
+            // A hit may be listed only for a covert notice.
+            if let Some(ShownHit { hit, status, part }) = self.find_hit(reading, id)?
+                && (!ids.is_empty() || status.turn(&hit) != pb::HitTurn::Nobody)
+            {
                 let comes_first = part == Part::Reporter && status.has_notice();
-                ranked.insert((!comes_first, status.rank(&hit, &reading.rules), id), (abridged(hit), status));
+                let is_unread = |it: &&pb::HitMessage| it.notice.as_ref().is_some_and(|it| it.is_unread);
+                let unread = Vec::from_iter(hit.conversation.iter().filter(is_unread).cloned());
+                ranked.insert((!comes_first, status.rank(&hit, &reading.rules), id), (abridged(hit), status, unread));
             }
             if ranked.len() > limit + 1 {
                 ranked.pop_last();
@@ -74,7 +78,7 @@ impl Api {
         let (mut entries, mut bytes) = (Vec::new(), 0);
         while entries.len() < limit
             && bytes < ANSWER_BYTES_MAX
-            && let Some((_, (hit, status))) = ranked.pop_first()
+            && let Some((_, (hit, status, unread_notices))) = ranked.pop_first()
         {
             let alert = self.alert_seen(reading, &hit)?.unwrap_or_default();
             let (subject, core) = (subject_name(&alert, &reading.rules), alert.core.unwrap_or_default());
@@ -87,11 +91,13 @@ impl Api {
                 category: core.category,
                 owner: core.owner,
                 hit: Some(hit),
+                unread_notices,
             };
             bytes += entry.encoded_len();
             entries.push(entry);
         }
-        Ok(pb::Inbox { answer: None, entries, is_truncated: !ranked.is_empty() })
+        let open_findings = self.count_open_findings(reading, gone)?;
+        Ok(pb::Inbox { answer: None, entries, is_truncated: !ranked.is_empty(), open_findings })
     }
 
     /// The redacted version that a hit is about, if it was visible to the viewer. The reporter must know whom

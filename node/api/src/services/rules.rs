@@ -67,7 +67,7 @@ impl Operate for pb::PutRulesRequest {
 
 impl Operate for pb::GetRulesRequest {
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        let reading = api.reading_or_older(call, self.read.as_ref()).await?;
+        let reading = api.reading(call, self.read.as_ref()).await?;
         let rules = document(&*reading.handle.view, self.kind())?;
         let next = waiting(&*reading.handle.view, self.kind())?;
         let answer = api.disclose(call, &reading, Vec::new()).await?;

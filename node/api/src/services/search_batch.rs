@@ -42,6 +42,12 @@ const SMALL_QUERY_BYTES: usize = 1024;
 /// A query with its key.
 type Keyed = (String, Arc<Asked>);
 
+/// Some answers, and the state that they are from.
+pub(crate) struct Slice {
+    pub response: pb::SearchBatchResponse,
+    pub reading: Reading,
+}
+
 /// One message of a batch on its way.
 pub(crate) struct Message {
     api: Api,
@@ -70,7 +76,7 @@ impl Message {
     }
 
     /// The next answers, and the rest of the message.
-    pub async fn slice(mut self) -> Result<(pb::SearchBatchResponse, Option<Self>), Status> {
+    pub async fn slice(mut self) -> Result<(Slice, Option<Self>), Status> {
         if self.call.is_over() {
             return Err(over());
         }
@@ -87,11 +93,11 @@ impl Message {
         // The whole message counts when it comes.
         call.counts_as = if self.first { u32::try_from(in_all).unwrap_or(u32::MAX) } else { 0 };
         self.first = false;
-        let (response, left) = self.api.step(&call, self.answer(&call, in_all, &queries)).await?;
-        self.api.searches().answered_batch(&response);
+        let (slice, left) = self.api.step(&call, self.answer(&call, in_all, &queries)).await?;
+        self.api.searches().answered_batch(&slice.response);
         left.into_iter().rev().for_each(|keyed| self.waiting.push_front(keyed));
         let rest = (!self.waiting.is_empty()).then_some(self);
-        Ok((response, rest))
+        Ok((slice, rest))
     }
 
     /// For the audit log, which keeps only the key of a query that is too large.
@@ -104,12 +110,7 @@ impl Message {
         pb::SearchBatchRequest { queries, max_candidates: self.max_candidates, ..Default::default() }
     }
 
-    async fn answer(
-        &self,
-        call: &Call,
-        in_all: usize,
-        queries: &[Keyed],
-    ) -> ApiResult<(pb::SearchBatchResponse, Vec<Keyed>)> {
+    async fn answer(&self, call: &Call, in_all: usize, queries: &[Keyed]) -> ApiResult<(Slice, Vec<Keyed>)> {
         if in_all > BATCH_QUERIES_PER_MESSAGE_MAX {
             let message = format!("a message may hold at most {BATCH_QUERIES_PER_MESSAGE_MAX} queries");
             return Err(ApiError::field("queries", "TOO_MANY", message));
@@ -124,12 +125,7 @@ impl Message {
     }
 
     /// Also returns the queries that there was no time or no room for. It answers at least one.
-    async fn answer_from(
-        &self,
-        call: &Call,
-        reading: Reading,
-        queries: &[Keyed],
-    ) -> ApiResult<(pb::SearchBatchResponse, Vec<Keyed>)> {
+    async fn answer_from(&self, call: &Call, reading: Reading, queries: &[Keyed]) -> ApiResult<(Slice, Vec<Keyed>)> {
         let mut asked = Vec::from_iter(queries.iter().map(|(_, asked)| asked.clone()));
         if live::applies(call, &reading) {
             asked.truncate(BATCH_SLICE_QUERIES);
@@ -167,7 +163,7 @@ impl Message {
         // Logged with what was asked and answered here.
         let part = (!left.is_empty()).then(|| call.about(&self.request(answered)));
         let answer = self.api.disclose(part.as_ref().unwrap_or(call), &reading, all_disclosed).await?;
-        Ok((pb::SearchBatchResponse { answer: Some(answer), answers }, left))
+        Ok((Slice { response: pb::SearchBatchResponse { answer: Some(answer), answers }, reading }, left))
     }
 }
 
@@ -210,7 +206,7 @@ impl Api {
                 };
                 let answers = stream::try_unfold(message, |message| async {
                     let Some(message) = message else { return Ok(None) };
-                    message.slice().await.map(Some)
+                    message.slice().await.map(|(slice, rest)| Some((slice.response, rest)))
                 });
                 stream::iter(broken).chain(answers).boxed()
             })

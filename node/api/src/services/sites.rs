@@ -3,16 +3,18 @@
 use std::collections::BTreeMap;
 
 use alert_core::{
-    alert::{Role, time::from_ms},
+    alert::time::{field_ms, from_ms},
     pb,
     state::{
         View,
         command::Command,
-        sites::{Report, SiteCommand, read_reports, read_sites},
+        findings,
+        sites::{REPORTS_MAX, Report, SiteCommand, read_reports, read_sites},
     },
 };
 use alert_proto::OlderData;
 
+use super::findings::sees_doubts;
 use crate::{
     errors::{ApiError, ApiResult},
     pipeline::{api::Api, call::Call, unary::Operate},
@@ -47,8 +49,18 @@ impl Api {
             until: Some(from_ms(it.until_ms)),
             reason: it.reason,
             reported_at: Some(from_ms(at_ms)),
+            finding_id: String::new(),
         };
-        Ok(pb::Sites { answer: None, sites, unchecked: read_reports(view)?.into_iter().map(report).collect() })
+        let mut unchecked = Vec::from_iter(read_reports(view)?.into_iter().map(report));
+        for id in findings::open_doubts(view)? {
+            let pb::Finding { id, node, doubt, from, until, search_count, reported_at, .. } =
+                findings::read(view, id)?.unwrap_or_default();
+            let (searches, reason, finding_id) = (search_count, doubt, id);
+            unchecked.push(pb::UncheckedSearches { node, searches, from, until, reason, reported_at, finding_id });
+        }
+        unchecked.sort_by_key(|it| field_ms(&it.reported_at));
+        unchecked.drain(..unchecked.len().saturating_sub(REPORTS_MAX));
+        Ok(pb::Sites { answer: None, sites, unchecked })
     }
 
     /// Changes the site with this name, as `judge` says. It gets all sites.
@@ -76,8 +88,7 @@ impl Operate for pb::ListSitesRequest {
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let reading = api.reading(call, self.read.as_ref()).await?;
         let mut sites = api.sites(&*reading.handle.view)?;
-        // A report may show that a search at some time matched a covert alert.
-        if matches!(call.caller().role, Role::Search | Role::SearchOpen) {
+        if !sees_doubts(call.caller().role) {
             sites.unchecked.clear();
         }
         Ok(pb::Sites { answer: Some(api.disclose(call, &reading, Vec::new()).await?), ..sites })

@@ -1,10 +1,13 @@
 //! Finds every alert on one person, for a subject access request.
 
+use std::collections::BTreeSet;
+
 use alert_core::{
     alert::AlertId,
+    limits::PAGE_RECORDS_MAX,
     pb,
-    search::held,
-    state::{Hits, read_hit, scan_hits},
+    search::{held, query::ParsedQuery},
+    state::{Hits, hits_with_document, read_hit, scan_hits},
 };
 use alert_runtime::{
     backend::Deadline,
@@ -120,8 +123,28 @@ fn scan(
             .extend(step.truncation.map(|it| format!("the search reached its limit '{}': {}", it.limit, it.narrow_by)));
         page.incomplete.dedup();
         page.next_page_token = step.next.unwrap_or_default();
+        if page.next_page_token.is_empty() {
+            add_hits(reading, &queries, &mut page)?;
+            disclosed.extend(page.hits.iter().map(super::hits::given));
+        }
         if page.next_page_token.is_empty() || Deadline::now() >= until || page.encoded_len() >= ANSWER_BYTES_MAX {
             return Ok((page, disclosed));
         }
     }
+}
+
+/// Adds the hits whose traveller has a document with a number of `queries`, without their reports and conversations.
+fn add_hits(reading: &Reading, queries: &[ParsedQuery], page: &mut pb::SubjectAccessResponse) -> ApiResult<()> {
+    let (view, mut ids) = (&*reading.handle.view, BTreeSet::new());
+    for number in queries.iter().flat_map(|it| &it.numbers).filter(|it| !it.is_cut) {
+        ids.extend(hits_with_document(view, &number.number, None)?);
+    }
+    if ids.len() > PAGE_RECORDS_MAX {
+        page.incomplete
+            .push(format!("only the last {PAGE_RECORDS_MAX} of {} hits on these documents are listed", ids.len()));
+    }
+    for id in ids.into_iter().rev().take(PAGE_RECORDS_MAX).rev() {
+        page.hits.extend(read_hit(view, id)?.map(super::inbox::abridged));
+    }
+    Ok(())
 }

@@ -215,9 +215,14 @@ async fn a_partner_that_has_used_up_its_quota_still_follows_the_feed_and_reports
     let report = pb::ReportHitRequest { context: change_under("fr-1", 2), hit: Some(hit(&alert_id)) };
     let hit_id = hits.report(report).await.unwrap().into_inner().hit.unwrap().id;
     let text = "one more thing".into();
-    hits.converse(pb::ConverseRequest { context: change_under("fr-1", 3), hit_id: hit_id.clone(), text })
-        .await
-        .unwrap();
+    hits.converse(pb::ConverseRequest {
+        context: change_under("fr-1", 3),
+        hit_id: hit_id.clone(),
+        text,
+        ..Default::default()
+    })
+    .await
+    .unwrap();
 
     let mut owner = pb::hit_service_client::HitServiceClient::new(world.channel(nca()).await);
     let answer = pb::AnswerHitRequest { context: super::change(4), hit_id: hit_id.clone(), text: "release him".into() };

@@ -101,6 +101,12 @@ impl SearchService for Scripted {
     ) -> Result<Response<Self::SearchBatchStream>, Status> {
         Err(Status::unimplemented("a live source needs only Search"))
     }
+
+    type WatchListStream = AnswerStream<pb::WatchListResponse>;
+
+    async fn watch_list(&self, _: Request<pb::WatchListRequest>) -> Result<Response<Self::WatchListStream>, Status> {
+        Err(Status::unimplemented("a live source needs only Search"))
+    }
 }
 
 impl SourceConnector for Scripted {

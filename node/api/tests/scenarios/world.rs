@@ -7,6 +7,7 @@ use std::{
 
 use alert_api::{Api, ApiOptions, ApiParts, TokenKind, TokenSealer, serve};
 use alert_core::{
+    alert::StoredAlert,
     alert::{AlertId, Caller, RuleSet},
     pb::{
         self, agreement_service_client::AgreementServiceClient, alert_service_client::AlertServiceClient,
@@ -16,6 +17,7 @@ use alert_core::{
         Meta,
         command::{Command, Done, Proposal},
     },
+    state::{View, family::Family, read_agreement},
 };
 use alert_runtime::{
     backend::Leadership,
@@ -65,6 +67,11 @@ impl World {
         let world = Self::node(1, Arc::new(Replicated::of(home)), clock, ApiOptions::default());
         world.run(nca(), Command::Enable { level: alert_core::state::COMMAND_LEVEL });
         world
+    }
+
+    /// A node that leads, at the newest feature version.
+    pub fn current() -> Self {
+        Self::of("GB", Arc::new(FakeClock(AtomicU64::new(START_MS))))
     }
 
     /// A node with the data of the first release.
@@ -185,6 +192,28 @@ impl World {
         let id = AlertId::from_bytes([number; 16]);
         self.run(nca(), Command::Create { id, alert: alert.encode_to_vec(), as_draft: false });
         id.to_string()
+    }
+
+    /// Changes the content of an alert.
+    pub fn edit(&self, id: &str, change: impl FnOnce(&mut pb::Alert)) {
+        let id: AlertId = id.parse().unwrap();
+        let bytes = self.store.view().get(Family::Alerts, id.as_bytes()).unwrap().unwrap();
+        let mut alert = pb::Alert { lifecycle: None, ..StoredAlert::decode(&bytes).unwrap().to_alert().unwrap() };
+        change(&mut alert);
+        self.run(nca(), Command::Update { id, expected_version: 0, alert: alert.encode_to_vec() });
+    }
+
+    pub fn erase(&self, id: &str) {
+        self.run(nca(), Command::Erase { id: id.parse().unwrap(), ground: "court".into(), by: "desk".into() });
+    }
+
+    pub fn change_agreement(&self, id: &str, change: impl FnOnce(&mut pb::Agreement)) {
+        let mut agreement = read_agreement(&self.store.view(), id).unwrap().unwrap();
+        change(&mut agreement);
+        self.run(
+            nca(),
+            Command::PutAgreement { expected_version: agreement.version, agreement: agreement.encode_to_vec() },
+        );
     }
 
     pub fn cancel(&self, id: &str) {

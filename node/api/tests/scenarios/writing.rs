@@ -395,7 +395,8 @@ async fn words_that_a_terminal_would_obey_are_refused() {
     let world = World::new();
     let alert_id = world.create(1, "arrest");
     let words = "let him go\u{1b}[2J";
-    let converse = pb::ConverseRequest { context: change(1), hit_id: alert_id.clone(), text: words.into() };
+    let converse =
+        pb::ConverseRequest { context: change(1), hit_id: alert_id.clone(), text: words.into(), ..Default::default() };
     let erase = pb::EraseRequest { context: change(2), alert_id, ground: words.into() };
     let refused = [
         (HitServiceClient::new(world.channel(nca()).await).converse(converse).await.unwrap_err(), "text"),
@@ -459,8 +460,12 @@ async fn a_hit_is_between_its_reporter_and_the_owner() {
     let answer = pb::AnswerHitRequest { context: change(1), hit_id: reported.id.clone(), text: "thank you".into() };
     let answered = owner.answer(answer).await.unwrap().into_inner().hit.unwrap();
     assert!(answered.answered_at.is_some());
-    let converse =
-        pb::ConverseRequest { context: change_under("fr-1", 4), hit_id: reported.id.clone(), text: "ok".into() };
+    let converse = pb::ConverseRequest {
+        context: change_under("fr-1", 4),
+        hit_id: reported.id.clone(),
+        text: "ok".into(),
+        ..Default::default()
+    };
     assert_eq!(reporter.converse(converse).await.unwrap().into_inner().hit.unwrap().conversation.len(), 2);
     let list = pb::ListHitsRequest { context: context(), ..Default::default() };
     assert_eq!(owner.list(list.clone()).await.unwrap().into_inner().hits.len(), 1);

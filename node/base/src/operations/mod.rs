@@ -127,6 +127,7 @@ const LOG_READERS: &[Role] = &[Role::Auditor, Role::SubjectAccess, Role::Policy]
 const AUDITOR: &[Role] = &[Role::Auditor];
 const RULE_READERS: &[Role] = &[Role::Policy, Role::Bureau, Role::Search, Role::SearchOpen];
 const SOURCE_READERS: &[Role] = &[Role::Policy, Role::Operator, Role::Bureau, Role::Search, Role::SearchOpen];
+const CLOSERS: &[Role] = &[Role::Policy, Role::Operator, Role::Bureau];
 const OPERATOR: &[Role] = &[Role::Operator];
 /// Every role but that of a node.
 pub const CALLERS: &[Role] = &[
@@ -228,7 +229,7 @@ mod tests {
     #[test]
     fn partners_open_what_they_may_and_no_more() {
         let open = ALL.iter().filter(|it| it.roles.contains(&Role::Partner)).map(|it| it.name);
-        let expected = "get list export get-attachment search search-batch watch acknowledge-feed report-hit \
+        let expected = "get list export get-attachment search search-batch watch-list watch acknowledge-feed report-hit \
             converse-hit get-hit list-hits get-purge-order confirm-purge get-terms get-digest get-links \
             report-comparison get-inbox list-erasures list-hit-changes list-recent-hits get-hit-deliveries \
             register-copy confirm-copy-purge who-am-i";

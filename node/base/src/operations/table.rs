@@ -18,6 +18,8 @@ macro_rules! operation_table {
                     "search", BoundedRead, READERS, "/v1/search" [search, multiplexed];
                 SearchBatch([SearchBatchRequest]) -> [SearchBatchResponse] = batch_stream,
                     "search-batch", BoundedRead, READERS, "/v1/search/batch" [search];
+                WatchList(WatchListRequest) -> [WatchListResponse] = watch_list_stream,
+                    "watch-list", BoundedRead, READERS, "/v1/search/watch" [search];
             }
             AlertService {
                 Validate(ValidateRequest) -> ValidateResponse = unary,
@@ -277,6 +279,10 @@ macro_rules! operation_table {
                 MayStopTogether(MayStopTogetherRequest) -> MayStopTogetherResponse = administer,
                     "may-stop-together", BoundedRead, OPERATOR, "/v1/sites/may-stop";
                 Demote(DemoteRequest) -> MembershipResponse = administer, "demote", KeyedWrite, OPERATOR [announced];
+                ListFindings(ListFindingsRequest) -> ListFindingsResponse = unary,
+                    "list-findings", Read, SOURCE_READERS, "/v1/findings/list" [no_gaps];
+                CloseFinding(CloseFindingRequest) -> CloseFindingResponse = unary,
+                    "close-finding", Write, CLOSERS, "/v1/findings/close";
             }
             ObservationService {
                 Get(ObservationRequest) -> Observation = administer,

@@ -30,6 +30,11 @@ impl Moment {
         Self { now_ms: meta.time_ms, started_by_ms: has_scheduled.then_some(meta.time_ms) }
     }
 
+    /// An earlier replicated time.
+    pub(crate) fn at(time_ms: u64) -> Self {
+        Self { now_ms: time_ms, started_by_ms: Some(time_ms) }
+    }
+
     /// For a node without a quorum, whose replicated time has stopped. Its clock can only start an alert.
     #[must_use]
     pub fn with_own_clock(self, clock_ms: u64) -> Self {

@@ -270,10 +270,21 @@ impl Viewer {
         if covert { &[Partition::Open, Partition::Covert] } else { &[Partition::Open] }
     }
 
+    /// True if it has the right to covert alerts.
+    pub fn sees_covert(&self) -> bool {
+        self.partitions().contains(&Partition::Covert)
+    }
+
     /// The received sources whose agreement is not in force. A partner's list leaves out the sources that its own
     /// agreement cannot cover, so that their suspension does not restart its feed.
     pub fn hidden_sources(&self) -> &[ReceivedSource] {
         &self.hidden_sources
+    }
+
+    /// The same viewer, were every agreement for received sources in force.
+    #[must_use]
+    pub(crate) fn with_every_source(self) -> Self {
+        Self { hidden_sources: Vec::new(), ..self }
     }
 
     /// True if the alert was received under an agreement that is not in force. Not even its keeper sees it.

@@ -44,7 +44,7 @@ impl CandidateScope<'_> {
     }
 
     /// What hides the alert from others, so that nobody takes it for one in force everywhere.
-    fn add_restrictions(&self, lifecycle: &pb::Lifecycle, explanation: &mut pb::Explanation) {
+    pub(super) fn add_restrictions(&self, lifecycle: &pb::Lifecycle, explanation: &mut pb::Explanation) {
         let effective = effective(lifecycle, self.rules, self.now_ms);
         let (suspended_in, territories) = (effective.suspended_in, self.viewer.territories());
         if suspended_in.contains(EVERYWHERE) || !suspended_in.is_disjoint(territories) {
@@ -159,6 +159,7 @@ pub fn to_proto(found: &Found, scope: &CandidateScope<'_>) -> Result<pb::Candida
         object_class: object_class.filter(|_| may("object_class")),
         source: core.source.filter(|_| may("source")),
         urgency: core.urgency.filter(|_| may("urgency")),
+        clearance: None,
     })
 }
 

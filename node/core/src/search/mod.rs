@@ -11,13 +11,17 @@
 //! * [`score`]: scores a record against a query
 //! * [`run()`]: runs a search
 //! * `priority`: chooses among the incompatible alerts that a search has found
-//! * [`candidate`]: the result that a caller sees
+//! * [`candidate`]: the result that a caller sees; [`clearance`]: an earlier report that it is another person
+//! * [`difference`]: compares two answers, for notices, for [`recheck`] and for lists under watch
+//! * [`sieve`]: finds the queries of a list that a changed alert may answer
 //!
 //! Visibility is decided before any budget, score or cap applies. Covert posting lists are not read for callers without
 //! the right to them, and each posting's label is checked before the posting counts. Search uses only integers and
 //! sorted orders, so every node returns the same response at the same revision.
 
 pub mod candidate;
+pub mod clearance;
+pub mod difference;
 pub mod duplicates;
 pub mod explain;
 pub mod held;
@@ -34,6 +38,7 @@ mod run;
 pub mod score;
 mod session;
 mod sharing;
+pub mod sieve;
 pub(crate) mod subject_keys;
 mod version;
 

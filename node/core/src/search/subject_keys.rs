@@ -5,7 +5,7 @@
 use std::{cell::Cell, collections::BTreeSet};
 
 use prost::Message;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::{
     normalise::{name::Token, number::NumberKind, scripts::Script},
@@ -16,6 +16,7 @@ use crate::{codec, pb};
 
 pub(crate) type SubjectKey = [u8; 16];
 
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct SubjectKeys {
     /// Changes with any name, date of birth or number.
     pub whole: SubjectKey,
@@ -44,6 +45,16 @@ fn names(forms: &[pb::NameForm], spelling: Spelling<'_>) -> impl Iterator<Item =
         // A placeholder has no words.
         (words != [""]).then_some(words)
     })
+}
+
+/// One key for each name that the source gave.
+pub(super) fn name_keys(forms: &[pb::NameForm]) -> impl Iterator<Item = SubjectKey> {
+    names(forms, &|word| &word.original).map(hash)
+}
+
+/// The key of a document's number; `None` if the text has neither letters nor digits.
+pub(crate) fn document_key(number: &str) -> Option<SubjectKey> {
+    Some(SHIPPED[0].plain(number)).filter(|it| !it.is_empty()).map(hash)
 }
 
 fn identities(alert: &pb::Alert) -> impl Iterator<Item = &pb::Identity> {

@@ -262,6 +262,8 @@ pub enum Command {
     AwaitLoad,
     /// The state hashes differ and none has a majority. It holds until the next `ConfirmHash`. Feature version 6.
     DoubtHash,
+    /// Marks these notices on a hit as read, and may add an encoded `pb::HitMessage`. Feature version 6.
+    AcknowledgeNotices { id: AlertId, notice_ids: Vec<u64>, message: Option<Vec<u8>> },
 }
 
 /// See `pb::SyncStep`.

@@ -101,7 +101,7 @@ pub fn urgent_items(view: &dyn View, from: Vec<u8>) -> Result<(Vec<Vec<u8>>, Vec
                 links.seek(&waiting, &waiting)?;
                 links.entry().is_some()
             }
-            Due::PurgeHistory | Due::PurgeHit => false,
+            Due::PurgeHistory | Due::PurgeHit | Due::PurgeFinding => false,
         };
         keys.extend(is_urgent.then(|| key.to_vec()));
         key.clone_into(&mut next);

@@ -304,6 +304,19 @@ pub(super) const COMPARISONS: &[u8] = b"comparisons/";
 /// In `Hits`, with a hit's id: its officer, and whose turn it is.
 pub(super) const HIT_STATUS: &[u8] = b"s";
 
+/// In `Hits`, with the hash of a document's number, an alert's id and a hit's id: the hit's traveller has that document.
+pub(super) const TRAVELLER_DOCUMENTS: &[u8] = b"n";
+
+/// In `Hits`, with its id: a `pb::Finding` without its searches.
+pub(super) const FINDINGS: &[u8] = b"f";
+/// In `Hits`, with a finding's id, a time and a hash: a `pb::CheckedSearch`.
+pub(super) const FINDING_SEARCHES: &[u8] = b"g";
+/// In `Hits`, with its id: an open finding. The value is [`DOUBT`] for a doubt, and otherwise empty.
+pub(super) const OPEN_FINDINGS: &[u8] = b"o";
+pub(super) const DOUBT: &[u8] = b"d";
+/// In `Hits`, with an alert's id and a finding's id: the finding has a query that matches the alert.
+pub(super) const FINDINGS_OF_ALERT: &[u8] = b"e";
+
 /// In `Sources`, with a source, a subject key and an alert id: the subject of a blocked alert.
 pub(super) const BLOCKED_SUBJECTS: &[u8] = b"blocked subjects/";
 
@@ -436,11 +449,13 @@ pub enum Due {
     PurgeHistory = 4,
     /// A hit on the alert of a live source goes. The key has the hit's id.
     PurgeHit = 5,
+    /// A closed finding goes. The key has the finding's id. Feature version 6.
+    PurgeFinding = 6,
 }
 
 impl Due {
     fn from_byte(byte: u8) -> Option<Self> {
-        [Self::Activate, Self::Expire, Self::Restriction, Self::PurgeHistory, Self::PurgeHit]
+        [Self::Activate, Self::Expire, Self::Restriction, Self::PurgeHistory, Self::PurgeHit, Self::PurgeFinding]
             .into_iter()
             .find(|due| *due as u8 == byte)
     }

@@ -63,6 +63,16 @@ pub enum Change {
         /// The two alerts.
         ends: (AlertId, AlertId),
     },
+    /// A change of a hit that only callers with the right to covert alerts may learn of. Feature version 6.
+    CovertNotice {
+        /// The hit.
+        id: AlertId,
+    },
+    /// A finding was reported, repeated or closed. Feature version 6.
+    Finding {
+        /// Which.
+        id: AlertId,
+    },
 }
 
 /// One entry of the feed.

@@ -11,6 +11,7 @@ use super::{
     context::Applied,
     exchange::ExchangeCommand,
     family::{Family, sys},
+    sites::SiteCommand,
     writer::Writer,
 };
 use crate::{
@@ -71,6 +72,13 @@ pub const AUDIT_REVIEW_LEVEL: u32 = 5;
 pub const REGISTER_LEVEL: u32 = 6;
 /// The feature version from which a group of searches has one frame in the audit log.
 pub const AUDIT_GROUPS_LEVEL: u32 = 6;
+/// The feature version from which notices have all differences and stay unread until a call names them, and from which a
+/// hit has its traveller, purpose and agreement.
+pub const DIFFERENCES_LEVEL: u32 = 6;
+/// The feature version from which the results of a second check are findings, and no hits.
+pub const FINDINGS_LEVEL: u32 = 6;
+/// The feature version that introduced lists under watch.
+pub const LIST_WATCH_LEVEL: u32 = 6;
 
 // No match here has a wildcard, so that a new command does not compile until it has a feature version.
 #[deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
@@ -155,7 +163,15 @@ impl Command {
             Self::Revert { .. } => REVERT_LEVEL,
             Self::PutApprovalRule { .. } | Self::DraftChange { .. } => APPROVAL_LEVEL,
             Self::PutCaller { .. } | Self::PutOfficerPolicy { .. } => CALLERS_LEVEL,
-            Self::Site(_) => SITES_LEVEL,
+            Self::Site(command) => match **command {
+                SiteCommand::PutMaxAge { .. }
+                | SiteCommand::Drain { .. }
+                | SiteCommand::Demote { .. }
+                | SiteCommand::ReportRecheck { .. }
+                | SiteCommand::ReportUnchecked(_) => SITES_LEVEL,
+                SiteCommand::ReportFinding { .. } | SiteCommand::CloseFinding { .. } => FINDINGS_LEVEL,
+            },
+            Self::AcknowledgeNotices { .. } => DIFFERENCES_LEVEL,
             Self::AcknowledgeWarnings { .. } => WARNINGS_LEVEL,
             Self::Prepared { .. } | Self::Group { .. } => GROUPS_LEVEL,
             Self::AcceptAuditGap { .. } | Self::NameOfficer { .. } => AUDIT_REVIEW_LEVEL,

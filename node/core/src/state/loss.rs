@@ -3,11 +3,10 @@
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Meta, View, ViewError, Write,
+    Change, FeedEntries, Meta, View, ViewError, Write,
     command::Outcome,
     context::Applied,
     family::{Family, sys},
-    scan_from,
     writer::Writer,
 };
 use crate::{alert::time::iso_text, codec};
@@ -50,10 +49,11 @@ pub fn has_changed_after(view: &dyn View, revision: u64) -> Result<bool, ViewErr
     let meta = Meta::read(view)?;
     let mut has_changed = meta.rules_revision.max(meta.agreements_revision) > revision
         || meta.feed_compacted_before.saturating_sub(1) > revision;
-    scan_from(view, Family::Changes, &revision.saturating_add(1).to_be_bytes(), |_, _| {
-        has_changed = true;
-        Ok(false)
-    })?;
+    let mut feed = FeedEntries::after(view, revision)?;
+    while !has_changed && let Some((_, entry)) = feed.next_entry()? {
+        // A restore itself reports the ports that it leaves behind.
+        has_changed = !matches!(entry.change, Change::Finding { .. });
+    }
     Ok(has_changed)
 }
 

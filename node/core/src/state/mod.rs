@@ -22,6 +22,7 @@ mod erasures;
 pub mod exchange;
 pub mod family;
 mod feed;
+pub mod findings;
 mod hash_check;
 mod held;
 mod indexing;
@@ -62,8 +63,9 @@ pub use commands::{
     attachments::{read_attachment, read_attachment_chunk},
     hit_notices::Notified,
     hit_status::HitStatus,
-    hits::{Hits, count_overdue_hits, hit_subject, is_overdue, read_hit, scan_hits},
+    hits::{Hits, count_overdue_hits, hit_subject, hits_with_document, is_cleared, is_overdue, read_hit, scan_hits},
     links::read_links_of,
+    notice_messages::is_same_message,
     policy::{read_agreement, read_agreements},
     purge::purge_order,
     received::read_received_sources,
@@ -80,8 +82,9 @@ pub use hash_check::{Divergence, HashMark, is_hash_in_doubt, read_divergence, re
 pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser_in_force};
 pub use level::{
     AGREEMENT_DUTIES_LEVEL, APPROVAL_LEVEL, AUDIT_GROUPS_LEVEL, AUDIT_REVIEW_LEVEL, CALLERS_LEVEL, CLUSTER_QUOTA_LEVEL,
-    COMMAND_LEVEL, EXCHANGE_LEVEL, FLOOR_LEVEL, OUTBOX_LEVEL, OWNERS_RECORD_LEVEL, REGISTER_LEVEL, RESTRICTIONS_LEVEL,
-    REVERT_LEVEL, RUNS_LEVEL, SITES_LEVEL, SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL, WARNINGS_LEVEL, read_command_level,
+    COMMAND_LEVEL, DIFFERENCES_LEVEL, EXCHANGE_LEVEL, FINDINGS_LEVEL, FLOOR_LEVEL, LIST_WATCH_LEVEL, OUTBOX_LEVEL,
+    OWNERS_RECORD_LEVEL, REGISTER_LEVEL, RESTRICTIONS_LEVEL, REVERT_LEVEL, RUNS_LEVEL, SITES_LEVEL, SOURCE_GAPS_LEVEL,
+    SOURCE_RECORDS_LEVEL, WARNINGS_LEVEL, read_command_level,
 };
 pub use loss::{Loss, has_changed_after, read_loss};
 pub use meta::Meta;

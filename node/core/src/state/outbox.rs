@@ -48,11 +48,12 @@ impl Pending {
             return Ok(());
         }
         let changed = match **command {
-            Command::ReportHit { .. } | Command::HitMessage { .. } | Command::Site(_) => {
-                read_hit(view, done.id)?.map(|hit| {
-                    (hit.alert_id.parse::<AlertId>().map_or(hit.alert_id, |id| id.to_string()), hit.version_seen)
-                })
-            }
+            Command::ReportHit { .. }
+            | Command::HitMessage { .. }
+            | Command::AcknowledgeNotices { .. }
+            | Command::Site(_) => read_hit(view, done.id)?.map(|hit| {
+                (hit.alert_id.parse::<AlertId>().map_or(hit.alert_id, |id| id.to_string()), hit.version_seen)
+            }),
             _ => (*done.id.as_bytes() != [0; 16]).then(|| (done.id.to_string(), done.version)),
         };
         let mut changed = Vec::from_iter(changed);

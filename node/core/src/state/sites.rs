@@ -8,18 +8,22 @@ use std::{
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Caches, View, ViewError, Write,
+    Caches, FINDINGS_LEVEL, View, ViewError, Write,
     command::Outcome,
     commands::hits,
     context::{Applied, Context},
     exchange::read,
     family::{Family, SITES, UNCHECKED_SEARCHES},
+    findings, read_command_level,
     writer::Writer,
 };
-use crate::{alert::AlertId, codec};
+use crate::{
+    alert::{AlertId, time::from_ms},
+    codec, pb,
+};
 
 /// Older reports stay in the audit log.
-const REPORTS_MAX: usize = 100;
+pub const REPORTS_MAX: usize = 100;
 
 /// See `Command::Site`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,10 +34,14 @@ pub enum SiteCommand {
     Drain { site: String, undo: bool },
     /// Records that only an operator may give this member a vote again.
     Demote { node_id: u64 },
-    /// Stores an encoded `pb::Hit` that a second check has found, for the caller of the search.
+    /// Stores an encoded `pb::Hit` that a second check has found, for the caller of the search. Only for feature version 5.
     ReportRecheck { id: AlertId, hit: Vec<u8>, was_shown: bool },
-    /// Stores a report, unless it is there.
+    /// Stores a report, unless it is there. From feature version 6 it becomes a finding.
     ReportUnchecked(Unchecked),
+    /// Stores an encoded `pb::Finding`, or adds its searches to an equal one. Feature version 6.
+    ReportFinding { finding: Vec<u8> },
+    /// Closes a finding. Feature version 6.
+    CloseFinding { id: AlertId, by: String, note: String },
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -76,7 +84,7 @@ pub fn read_sites(view: &dyn View) -> Result<Sites, ViewError> {
     Ok(read(view, Family::Rules, SITES)?.unwrap_or_default())
 }
 
-/// Oldest first.
+/// The reports from before feature version 6, oldest first.
 pub fn read_reports(view: &dyn View) -> Result<Vec<Report>, ViewError> {
     Ok(read(view, Family::Rules, UNCHECKED_SEARCHES)?.unwrap_or_default())
 }
@@ -91,28 +99,33 @@ pub(super) fn execute(step: &mut Context<'_, '_>, command: SiteCommand) -> Appli
         SiteCommand::Drain { site, undo: false } => drop(sites.drained.insert(site)),
         SiteCommand::Demote { node_id } => drop(sites.demoted.insert(node_id)),
         SiteCommand::ReportRecheck { id, hit, was_shown } => return hits::report_recheck(step, id, &hit, was_shown),
-        SiteCommand::ReportUnchecked(unchecked) => return report(step.writer, unchecked),
+        SiteCommand::ReportUnchecked(unchecked) => {
+            let outcome = report(step.writer, Report { at_ms: step.now_ms(), unchecked })?;
+            return Ok(step.writer.done_without_id(outcome));
+        }
+        SiteCommand::ReportFinding { finding } => return findings::report(step.writer, &finding),
+        SiteCommand::CloseFinding { id, by, note } => return findings::close(step.writer, id, by, note),
     }
     if sites == before {
         return Ok(step.writer.done_without_id(Outcome::Unchanged));
     }
-    put(step.writer, SITES, &sites)
+    put(step.writer, SITES, &sites)?;
+    Ok(step.writer.done_without_id(Outcome::Changed))
 }
 
-fn report(writer: &mut Writer<'_>, unchecked: Unchecked) -> Applied {
-    let mut reports = read_reports(writer.view())?;
-    if !add(&mut reports, Report { at_ms: writer.meta.time_ms, unchecked }) {
-        return Ok(writer.done_without_id(Outcome::Unchanged));
+fn report(writer: &mut Writer<'_>, report: Report) -> Result<Outcome, ViewError> {
+    if read_command_level(writer.view())? >= FINDINGS_LEVEL {
+        let Unchecked { node, from_ms: first_ms, until_ms, reason: doubt, .. } = report.unchecked;
+        let (from, until) = ((first_ms > 0).then(|| from_ms(first_ms)), Some(from_ms(until_ms)));
+        return findings::add(writer, pb::Finding { node, doubt, from, until, ..Default::default() });
     }
-    put(writer, UNCHECKED_SEARCHES, &reports)
-}
-
-/// Returns false if the report is there already.
-fn add(reports: &mut Vec<Report>, report: Report) -> bool {
-    let is_new = reports.iter().all(|it| it.unchecked != report.unchecked);
-    reports.extend(is_new.then_some(report));
+    let mut reports = read_reports(writer.view())?;
+    if reports.iter().any(|it| it.unchecked == report.unchecked) {
+        return Ok(Outcome::Unchanged);
+    }
+    reports.push(report);
     reports.drain(..reports.len().saturating_sub(REPORTS_MAX));
-    is_new
+    put(writer, UNCHECKED_SEARCHES, &reports).map(|()| Outcome::Changed)
 }
 
 /// The writes that report the members which a restore or recovery leaves behind at `at_ms`. Only a node itself checks
@@ -123,22 +136,21 @@ pub fn report_left_behind<'a>(
     members: impl Iterator<Item = (&'a str, &'a str)>,
     at_ms: u64,
 ) -> Result<Vec<Write>, ViewError> {
-    let (sites, mut reports, mut has_new) = (read_sites(base)?, read_reports(base)?, false);
-    for (name, _) in members.filter(|(_, site)| sites.has_had_max_age(site)) {
-        let reason = "a restore or recovery left the node behind, and it may have answered from older data".into();
-        let unchecked = Unchecked { node: name.into(), searches: 0, from_ms: 0, until_ms: at_ms, reason };
-        has_new |= add(&mut reports, Report { at_ms, unchecked });
-    }
-    if !has_new {
+    let sites = read_sites(base)?;
+    let names = Vec::from_iter(members.filter(|(_, site)| sites.has_had_max_age(site)).map(|(name, _)| name));
+    if names.is_empty() {
         return Ok(Vec::new());
     }
     let mut writer = Writer::new(base, caches)?;
-    writer.set(Family::Rules, UNCHECKED_SEARCHES.to_vec(), Some(codec::encode(&reports)))?;
+    for name in names {
+        let reason = "a restore or recovery left the node behind, and it may have answered from older data".into();
+        let unchecked = Unchecked { node: name.into(), searches: 0, from_ms: 0, until_ms: at_ms, reason };
+        report(&mut writer, Report { at_ms, unchecked })?;
+    }
     Ok(writer.finish().0)
 }
 
-fn put(writer: &mut Writer<'_>, key: &[u8], value: &impl Serialize) -> Applied {
-    writer.set(Family::Rules, key.to_vec(), Some(codec::encode(value)))?;
+fn put(writer: &mut Writer<'_>, key: &[u8], value: &impl Serialize) -> Result<(), ViewError> {
     writer.meta.revision += 1;
-    Ok(writer.done_without_id(Outcome::Changed))
+    writer.set(Family::Rules, key.to_vec(), Some(codec::encode(value)))
 }

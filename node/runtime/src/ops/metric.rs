@@ -205,7 +205,8 @@ metrics! {
     READINESS: gauge = "alertstore_readiness";
     /// Search requests that were answered from older data. A message of a batch counts once.
     OLDER_SEARCHES: counter = "alertstore_older_searches_total";
-    /// Searches of older data that were checked again, by result ("clear", "missed", "withdrawn", "unchecked").
+    /// Searches of older data that were checked again, by result ("clear", "missed", "withdrawn", "changed",
+    /// "unchecked").
     RECHECKS: counter = "alertstore_rechecks_total";
     /// 1 if this node has no vote, or if the other ready voters are a quorum.
     MAY_STOP: gauge = "alertstore_may_stop";

@@ -1,10 +1,13 @@
 //! A port that is cut off: searches of older data, and their second check.
 
-use std::time::Duration;
+use std::{collections::BTreeMap, time::Duration};
 
 use alert_core::{
-    alert::{Caller, Role},
-    pb,
+    alert::{Caller, Role, time::from_ms},
+    pb::{
+        self,
+        AnswerDifference::{self, Gone, NewCandidate, OtherAction, OtherSubject, OtherWarning},
+    },
 };
 use alert_proto::{Findings, Gap, OlderData};
 use alert_runtime::{
@@ -91,9 +94,7 @@ impl Port {
     }
 
     async fn create(&mut self, number: u64, category: &str) -> String {
-        let request =
-            pb::CreateRequest { context: self.next(), alert: Some(person(number, category)), as_draft: false };
-        self.world.api(1).call(call(nca(), request)).await.unwrap().into_inner().alert_id
+        self.put(person(number, category)).await
     }
 
     async fn cancel(&mut self, alert_id: &str) {
@@ -116,10 +117,52 @@ impl Port {
         refusal(self.ask(gate(Role::Search), by_number(1), age).await).2
     }
 
-    /// The bureau's unanswered hits.
-    async fn hits(&self) -> Vec<pb::Hit> {
-        let request = pb::ListHitsRequest { context: context(), unanswered_only: true, ..Default::default() };
-        self.world.api(1).call(call(nca(), request)).await.unwrap().into_inner().hits
+    /// The open findings that a caller sees.
+    async fn findings_of(&self, who: Caller) -> Vec<pb::Finding> {
+        let request = pb::ListFindingsRequest { context: context(), ..Default::default() };
+        self.world.api(1).call(call(who, request)).await.unwrap().into_inner().findings
+    }
+
+    async fn findings(&self) -> Vec<pb::Finding> {
+        self.findings_of(nca()).await
+    }
+
+    /// The bureau's, by alert.
+    async fn differences(&self) -> BTreeMap<String, Vec<AnswerDifference>> {
+        self.findings().await.iter().map(|it| (it.alert_id.clone(), it.differences().collect())).collect()
+    }
+
+    async fn close(
+        &mut self,
+        who: Caller,
+        finding: &pb::Finding,
+    ) -> Result<Response<pb::CloseFindingResponse>, Status> {
+        let request =
+            pb::CloseFindingRequest { context: self.next(), finding_id: finding.id.clone(), note: "traced".into() };
+        self.world.api(1).call(call(who, request)).await
+    }
+
+    async fn put(&mut self, alert: pb::Alert) -> String {
+        let request = pb::CreateRequest { context: self.next(), alert: Some(alert), as_draft: false };
+        self.world.api(1).call(call(nca(), request)).await.unwrap().into_inner().alert_id
+    }
+
+    async fn update(&mut self, id: &str, alert: pb::Alert) {
+        let alert = Some(pb::Alert { id: id.into(), ..alert });
+        let request = pb::UpdateRequest { context: self.next(), alert, expected_version: 1 };
+        self.world.api(1).call(call(nca(), request)).await.unwrap();
+    }
+
+    async fn restrict(&mut self, id: &str, restriction: pb::Restriction) {
+        let restriction = Some(pb::Restriction { requested_by: "court".into(), decision: "D-1".into(), ..restriction });
+        let request =
+            pb::RestrictRequest { context: self.next(), alert_id: id.into(), restriction, ..Default::default() };
+        self.world.api(1).call(call(nca(), request)).await.unwrap();
+    }
+
+    async fn erase(&mut self, alert_id: &str) {
+        let erase = pb::EraseRequest { context: self.next(), alert_id: alert_id.into(), ground: "unlawful".into() };
+        self.world.api(1).call(call(nca(), erase)).await.unwrap();
     }
 
     async fn unchecked(&self) -> Vec<pb::UncheckedSearches> {
@@ -178,13 +221,20 @@ async fn only_a_national_caller_that_asks_gets_older_data_and_only_within_both_l
 #[tokio::test(start_paused = true)]
 async fn older_data_outlasts_a_restart_unless_the_clock_has_gone_back() {
     let mut port = Port::new().await;
+    let alert_id = port.create(1, "arrest").await;
+    sleep(6 * SECOND).await;
     port.cut();
     port.restart().await;
     assert_eq!((port.verdict(2).await, port.readiness()), ("NO_HIT_AS_OF", Readiness::Stale));
     assert!(port.refusal("10").await.contains("the caller accepts 10 s"), "the time of the restart counts");
     let read = Some(pb::ReadOptions { level: pb::ReadLevel::Local.into(), ..Default::default() });
-    let rules = pb::GetRulesRequest { context: context(), read, kind: pb::RuleKind::CodeLists.into() };
+    let rules = pb::GetRulesRequest { context: context(), read: read.clone(), kind: pb::RuleKind::CodeLists.into() };
     port.world.api(PORT).call(accepting(call(nca(), rules), "60")).await.unwrap();
+    let get = pb::GetRequest { context: context(), read: read.clone(), ..pb::GetRequest::new(alert_id) };
+    let response = port.world.api(PORT).call(call(gate(Role::Search), get)).await.unwrap().into_inner();
+    assert!(response.record.is_some() && response.answer.unwrap().is_older_data);
+    let local = call(gate(Role::Search), pb::SearchRequest { read, ..search(context()) });
+    assert_eq!(refusal_code(port.world.api(PORT).call(local).await), "NODE_NOT_READY", "it would get no second check");
     port.world.set_skew(PORT, -20_000);
     port.restart().await;
     assert!(port.refusal("1800").await.ends_with("its clock is in doubt"));
@@ -266,25 +316,20 @@ async fn the_bureau_learns_once_of_each_missed_candidate_and_withdrawn_alert_des
     port.restart().await;
     port.heal().await;
 
-    let found = |hits: Vec<pb::Hit>| {
-        Vec::from_iter(hits.into_iter().map(|it| (it.alert_id, it.reason_not_possible.contains("lacked"))))
-    };
-    let mut expected = vec![(withdrawn, false), (missed, true), (ended_since, true)];
-    let (hits, mut all) = (port.hits().await, found(port.hits().await));
-    all.sort();
-    expected.sort();
-    assert_eq!(all, expected, "an open desk may not see {covert}");
-    let hit =
-        hits.iter().find(|it| it.report.as_ref().unwrap().circumstances == "Searched for: number 500000003").unwrap();
-    assert!(hit.receipt.starts_with("node-4-") && hit.reporting_authority.as_ref().unwrap().value == "border-force");
-    assert_eq!(hit.report.as_ref().unwrap().place.as_ref().unwrap().text, "dover: not shown (second check)");
+    let expected = [(withdrawn, vec![Gone]), (missed.clone(), vec![NewCandidate]), (ended_since, vec![NewCandidate])];
+    assert_eq!(port.differences().await, expected.into(), "an open desk may not see {covert}");
+    let findings = port.findings().await;
+    let finding = findings.iter().find(|it| it.alert_id == missed).unwrap();
+    assert_eq!((&*finding.query, &*finding.site), ("number 500000003", "dover"));
+    let search = &finding.searches[0];
+    assert!(search.receipt.starts_with("node-4-") && search.authority.as_ref().unwrap().value == "border-force");
     assert_eq!(port.unchecked().await, []);
 
     port.world.kill(PORT).await;
     std::fs::write(port.world.disk(PORT).join("log/rechecked-until"), "damaged").unwrap();
     port.world.start(PORT).await;
     port.heal().await;
-    assert_eq!(port.hits().await, hits, "checking the whole log again adds nothing");
+    assert_eq!(port.findings().await, findings, "checking the whole log again adds nothing");
 }
 
 #[tokio::test(start_paused = true)]
@@ -294,10 +339,7 @@ async fn a_batch_is_checked_query_by_query_also_by_name() {
     sleep(SECOND).await;
     port.cut();
     // The alert that one traveller's search shows gets the other's passport.
-    let alert =
-        Some(pb::Alert { id: shown.clone(), identities: person(2, "arrest").identities, ..person(1, "arrest") });
-    let update = pb::UpdateRequest { context: port.next(), alert, expected_version: 1 };
-    port.world.api(1).call(call(nca(), update)).await.unwrap();
+    port.update(&shown, pb::Alert { identities: person(2, "arrest").identities, ..person(1, "arrest") }).await;
     let named = port.create(3, "arrest").await;
     sleep(10 * SECOND).await;
     let identity = person(3, "arrest").identities.unwrap().identities.remove(0);
@@ -312,11 +354,140 @@ async fn a_batch_is_checked_query_by_query_also_by_name() {
     let second = responses[0].answers.iter().find(|it| it.key == "b").unwrap();
     assert_eq!(Findings::of_batch(second, responses[0].answer.as_ref()).verdict(), "NO_HIT_AS_OF");
     port.heal().await;
-    let hits = port.hits().await;
-    let has = |id: &str, key| {
-        hits.iter().any(|it| it.alert_id == id && it.report.as_ref().unwrap().circumstances.ends_with(key))
+    let findings = port.findings().await;
+    let has = |id: &str, key, difference| {
+        findings.iter().any(|it| it.alert_id == id && it.searches[0].key == key && it.differences().eq([difference]))
     };
-    assert!(has(&shown, "batch key b") && has(&named, "batch key c") && !has(&shown, "batch key a"), "{hits:?}");
+    assert!(has(&shown, "a", Gone) && has(&shown, "b", NewCandidate) && has(&named, "c", NewCandidate), "{findings:?}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn every_difference_is_a_finding_for_the_bureau_and_for_the_callers_that_may_know_of_it() {
+    let mut port = Port::new().await;
+    let mut ids = Vec::new();
+    for number in 0..6 {
+        ids.push(port.create(number, "arrest").await);
+    }
+    sleep(SECOND).await;
+    port.cut();
+    let changed = |number, change: fn(&mut pb::IdentitySection)| {
+        let mut alert = person(number, "arrest");
+        change(alert.identities.as_mut().unwrap());
+        alert
+    };
+    port.update(&ids[0], changed(0, |it| it.identities[0].birth_dates[0].year = Some(1975))).await;
+    let armed = |it: &mut pb::IdentitySection| {
+        it.markers.push(pb::Marker { marker: code("warning-marker", "armed"), ..Default::default() });
+    };
+    port.update(&ids[1], changed(1, armed)).await;
+    let flag = pb::Restriction {
+        kind: pb::RestrictionKind::Flagged.into(),
+        territories: vec![pb::Party::new("GB")],
+        substitute_action: code("action", "locate-and-report"),
+        ..Default::default()
+    };
+    port.restrict(&ids[2], flag).await;
+    port.erase(&ids[3]).await;
+    port.update(&ids[4], pb::Alert { internal: None, ..person(4, "arrest") }).await;
+    let covert = port.create(6, "discreet-check").await;
+    sleep(10 * SECOND).await;
+    for number in 0..=6 {
+        port.verdict(number).await;
+    }
+    port.heal().await;
+    let expected = ids.iter().chain([&covert]).cloned();
+    let differences =
+        [Some(OtherSubject), Some(OtherWarning), Some(OtherAction), Some(Gone), None, None, Some(NewCandidate)];
+    let expected = BTreeMap::from_iter(expected.zip(differences).filter_map(|(id, it)| Some((id, vec![it?]))));
+    assert_eq!((port.differences().await, port.unchecked().await), (expected, vec![]));
+
+    let findings = port.findings().await;
+    let erased = findings.iter().find(|it| it.alert_id == ids[3]).unwrap();
+    assert!(erased.query.is_empty() && erased.searches[0].officer == context().unwrap().officer_ref, "{erased:?}");
+    let others = [caller(Role::Search, "met"), caller(Role::Bureau, "met"), caller(Role::Operator, "border-force")];
+    for (who, count) in
+        [(gate(Role::Search), 5), (gate(Role::SearchOpen), 4)].into_iter().chain(others.map(|it| (it, 0)))
+    {
+        assert_eq!(port.findings_of(who.clone()).await.len(), count, "{who}");
+    }
+    assert_eq!(refusal_code(port.close(gate(Role::Bureau), erased).await), "NOT_OWNER");
+    port.close(nca(), erased).await.unwrap();
+    let inbox = pb::GetInboxRequest { context: context(), ..Default::default() };
+    let inbox = port.world.api(1).call(call(nca(), inbox)).await.unwrap().into_inner();
+    assert_eq!((inbox.open_findings, inbox.entries), (4, vec![]));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_timed_change_counts_from_when_it_was_due() {
+    let mut port = Port::new().await;
+    let due = Some(from_ms(port.world.host(1).clock.wall_ms() + 8_000));
+    let (blocked_until, flagged_from) = (port.create(1, "arrest").await, port.create(2, "arrest").await);
+    let block = pb::Restriction { kind: pb::RestrictionKind::Blocked.into(), ..Default::default() };
+    port.restrict(&blocked_until, pb::Restriction { until: due, ..block.clone() }).await;
+    port.restrict(&flagged_from, pb::Restriction { from: due, ..block }).await;
+    let mut scheduled = person(3, "arrest");
+    scheduled.core.as_mut().unwrap().valid_from = due;
+    port.put(scheduled).await;
+    sleep(SECOND).await;
+    // Without a quorum, nothing is applied.
+    let links = [(1, 2), (1, 3), (2, 3)];
+    links.into_iter().for_each(|(one, other)| port.world.pipes.cut(one, other));
+    port.cut();
+    sleep(20 * SECOND).await;
+    let verdicts = [port.verdict(1).await, port.verdict(2).await, port.verdict(3).await];
+    assert_eq!(verdicts, ["NO_HIT_AS_OF", "CANDIDATES", "CANDIDATES"]);
+    sleep(20 * SECOND).await;
+    links.into_iter().for_each(|(one, other)| port.world.pipes.heal(one, other));
+    port.heal().await;
+    assert_eq!(port.differences().await, [(blocked_until, vec![NewCandidate]), (flagged_from, vec![Gone])].into());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_camera_makes_one_finding_and_an_erasure_doubts_only_the_searches_that_it_could_answer() {
+    let mut port = Port::new().await;
+    let before = port.create(2, "arrest").await;
+    sleep(SECOND).await;
+    port.cut();
+    port.create(1, "arrest").await;
+    let mut car = alert_synth::known::stolen_car().alert;
+    car.core.as_mut().unwrap().owner = person(1, "arrest").core.unwrap().owner;
+    let car = port.put(car).await;
+    sleep(10 * SECOND).await;
+    for _ in 0..3 {
+        let context = context().map(|it| pb::CallContext { search_id: port.world.api(1).new_id().to_string(), ..it });
+        let name = pb::Query::person("Example Nobody").born(pb::PartialDate::ymd(1950, 6, 7));
+        for query in [pb::Query::document("500000001"), name] {
+            let request = pb::SearchRequest { query: Some(query), ..search(context.clone()) };
+            port.world.api(PORT).call(accepting(call(gate(Role::Search), request), "1800")).await.unwrap();
+        }
+    }
+    sleep(10 * SECOND).await;
+    port.erase(&car).await;
+    port.erase(&before).await;
+    port.heal().await;
+    assert!(matches!(&port.findings().await[..], [it] if it.search_count == 3 && it.searches.len() == 3));
+}
+
+#[tokio::test(start_paused = true)]
+async fn searches_whose_time_no_process_could_check_stay_in_doubt_until_somebody_closes_it() {
+    let mut port = Port::new().await;
+    sleep(20 * SECOND).await;
+    port.cut();
+    sleep(5 * SECOND).await;
+    port.verdict(1).await;
+    port.restart().await;
+    port.verdict(2).await;
+    port.restart().await;
+    port.heal().await;
+    let [doubt] = &port.findings().await[..] else { panic!("{:?}", port.findings().await) };
+    assert!(doubt.doubt.contains("its clock") && doubt.searches.len() == 1, "{doubt:?}");
+    assert_eq!(port.findings_of(gate(Role::Search)).await, []);
+    sleep(SECOND).await;
+    assert!(port.world.health(2).is_raised(Condition::SearchesUnchecked));
+    port.close(caller(Role::Operator, "operations"), doubt).await.unwrap();
+    port.restart().await;
+    port.heal().await;
+    assert!(port.findings().await.is_empty() && !port.world.health(2).is_raised(Condition::SearchesUnchecked));
 }
 
 #[tokio::test(start_paused = true)]
@@ -327,8 +498,7 @@ async fn what_cannot_be_checked_is_reported() {
     let alert_id = port.create(1, "arrest").await;
     sleep(10 * SECOND).await;
     port.verdict(1).await;
-    let erase = pb::EraseRequest { context: port.next(), alert_id, ground: "unlawful".into() };
-    port.world.api(1).call(call(nca(), erase)).await.unwrap();
+    port.erase(&alert_id).await;
     port.heal().await;
     assert!(matches!(&reasons(&port).await[..], [reason] if reason.contains("erased")));
     sleep(SECOND).await;
@@ -386,8 +556,7 @@ async fn an_alert_that_a_suspended_agreement_hides_is_not_taken_as_clear() {
     let core = alert.core.as_mut().unwrap();
     core.source.as_mut().unwrap().system = "FR-ALERTS".into();
     core.owner.as_mut().unwrap().party = Some(pb::Party::new("FR"));
-    let request = pb::CreateRequest { context: port.next(), alert: Some(alert), as_draft: false };
-    port.world.api(1).call(call(nca(), request)).await.unwrap();
+    port.put(alert).await;
     sleep(10 * SECOND).await;
     assert_eq!(port.verdict(1).await, "NO_HIT_AS_OF");
     let request =

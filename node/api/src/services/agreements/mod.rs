@@ -93,6 +93,9 @@ impl Judge for pb::PutAgreementRequest {
             .as_ref()
             .ok_or_else(|| ApiError::field("agreement", "REQUIRED", "the agreement is required"))?;
         let agreement = here.canonical(agreement);
+        if agreement.may_watch_lists {
+            here.require_level(alert_core::state::LIST_WATCH_LEVEL)?;
+        }
         let faults = validate_agreement(&agreement, &here.rules);
         let warnings = ApiError::unless_valid(ErrorCode::RecordInvalid, "agreement", faults)?;
         let (agreement, expected_version) = (agreement.encode_to_vec(), self.expected_version);

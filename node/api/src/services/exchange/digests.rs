@@ -69,7 +69,7 @@ impl Api {
         };
         if of_hits {
             scan_hits(view, Hits::Concerning(viewer), after, |id| {
-                take(id, self.find_hit(reading, id)?.map(|(hit, _)| Entry::of_hit(&hit)))
+                take(id, self.find_hit(reading, id)?.map(|it| Entry::of_hit(&it.hit)))
             })?;
         } else {
             // A store does not copy its own country's alerts.

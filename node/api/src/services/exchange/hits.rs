@@ -21,7 +21,10 @@ use crate::{
         worker::Gone,
     },
     request::tokens::TokenKind,
-    services::alerts::Room,
+    services::{
+        alerts::Room,
+        hits::{ShownHit, reads_covert_notices},
+    },
 };
 
 impl Operate for pb::ListHitChangesRequest {
@@ -35,31 +38,46 @@ impl Operate for pb::ListHitChangesRequest {
         };
         let (reading, changed) = api.work_on(call, Class::Feed, reading, work).await?;
         let is_reset = changed.is_none();
-        let (ids, reached) = changed.unwrap_or((BTreeSet::new(), reading.handle.meta.revision));
-        let answer = api.answer_poll(call, &reading, ids.is_empty()).await?;
+        let Changed { hits, findings, reached } =
+            changed.unwrap_or(Changed { reached: reading.handle.meta.revision, ..Changed::default() });
+        let answer = api.answer_poll(call, &reading, hits.is_empty() && findings.is_empty()).await?;
         let cursor = api.sealer().seal(TokenKind::HitChanges, &cluster, reached);
-        let hit_ids = ids.iter().map(AlertId::to_string).collect();
-        Ok(pb::HitChanges { answer: Some(answer), hit_ids, cursor, is_reset })
+        let [hit_ids, finding_ids] = [hits, findings].map(|ids| ids.iter().map(AlertId::to_string).collect());
+        Ok(pb::HitChanges { answer: Some(answer), hit_ids, cursor, is_reset, finding_ids })
     }
 }
 
+#[derive(Default)]
+struct Changed {
+    hits: BTreeSet<AlertId>,
+    findings: BTreeSet<AlertId>,
+    /// The last revision that was examined.
+    reached: u64,
+}
+
 impl Api {
-    /// The viewer's hits that changed after a revision, and the last revision that was examined.
-    fn changed_hits(&self, reading: &Reading, after: u64, gone: &Gone) -> ApiResult<(BTreeSet<AlertId>, u64)> {
+    /// The viewer's hits and findings that changed after a revision.
+    fn changed_hits(&self, reading: &Reading, after: u64, gone: &Gone) -> ApiResult<Changed> {
         let mut entries = FeedEntries::after(&*reading.handle.view, after)?;
-        let (mut ids, mut room) = (BTreeSet::new(), Room::new(PAGE_RECORDS_MAX, gone));
+        let (mut changed, mut room) = (Changed::default(), Room::new(PAGE_RECORDS_MAX, gone));
         while let Some((revision, entry)) = entries.next_entry()? {
-            if let Change::Hit { id } = entry.change
-                && self.find_hit(reading, id)?.is_some()
-                && ids.insert(id)
-            {
+            let is_new = match entry.change {
+                Change::Hit { id } => self.find_hit(reading, id)?.is_some() && changed.hits.insert(id),
+                Change::CovertNotice { id } => {
+                    let is_read = |it: ShownHit| reads_covert_notices(reading, &it.hit);
+                    self.find_hit(reading, id)?.is_some_and(is_read) && changed.hits.insert(id)
+                }
+                Change::Finding { id } => self.find_finding(reading, id)?.is_some() && changed.findings.insert(id),
+                _ => false,
+            };
+            if is_new {
                 room.take(0);
             }
             if room.is_over() {
-                return Ok((ids, revision));
+                return Ok(Changed { reached: revision, ..changed });
             }
         }
-        Ok((ids, after.max(reading.handle.meta.revision)))
+        Ok(Changed { reached: after.max(reading.handle.meta.revision), ..changed })
     }
 }
 
@@ -84,7 +102,7 @@ impl Operate for pb::GetHitDeliveriesRequest {
             let mut deliveries = Vec::new();
             for id in ids {
                 if let Some(delivery) = read_delivery(&*state.handle.view, id)?
-                    && let Some((hit, _)) = finder.find_hit(state, id)?
+                    && let Some(ShownHit { hit, .. }) = finder.find_hit(state, id)?
                 {
                     let messages_waiting = delivery.messages_waiting(&hit, state.rules.home()) as u32;
                     let is_known =

@@ -8,6 +8,7 @@ use alert_core::{
     alert::{AlertId, time::field_ms},
     limits::PAGE_RECORDS_MAX,
     pb,
+    state::{DIFFERENCES_LEVEL, read_command_level},
     state::{
         exchange::{
             Checks, ExchangeCommand,
@@ -201,7 +202,8 @@ impl Comparer<'_> {
         let hit = untrusted::hit(response, &courier.source)?;
         let changed =
             pb::AuditDisclosure { alert_id: hit.alert_id.clone(), version: hit.version_seen, what: "change".into() };
-        // The owner never had the reporter's authority.
+        let has_travellers = read_command_level(&*here.view)? >= DIFFERENCES_LEVEL;
+        // The owner never had the reporter's authority or purpose.
         let hit = pb::Hit {
             id: id.to_string(),
             alert_id,
@@ -209,6 +211,9 @@ impl Comparer<'_> {
             reporting_authority: None,
             answered_at: None,
             conversation: Vec::new(),
+            traveller: hit.traveller.filter(|_| has_travellers),
+            purpose: None,
+            agreement_id: String::new(),
             ..hit
         };
         courier.receive(here, vec![changed], ExchangeCommand::RecoverHit { source, id, hit: hit.encode_to_vec() }).await

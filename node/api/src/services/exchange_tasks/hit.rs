@@ -5,11 +5,12 @@
 //! and are all that an adapter or an older release has to go by.
 
 use alert_core::{
-    alert::{Viewer, rules::lists},
+    alert::{Viewer, rules::lists, time::field_ms},
     codec, pb,
     state::{
-        HitStatus,
+        DIFFERENCES_LEVEL, HitStatus,
         exchange::{Delivery, HitSync},
+        is_cleared, is_same_message, read_command_level,
     },
 };
 use prost::Message;
@@ -33,6 +34,13 @@ impl Exchange<'_> {
         self.check_reporter(&mut sync.delivery).await?;
         let mut theirs = self.report_or_get(sync).await?;
         let delivery = &mut sync.delivery;
+        // An earlier release would drop `notice` from a command.
+        let keeps_notices = read_command_level(&*self.here.view)? >= DIFFERENCES_LEVEL;
+        let storable = |mut hit: pb::Hit| {
+            hit.conversation.iter_mut().for_each(|it| _ = it.notice.take_if(|_| !keeps_notices));
+            hit
+        };
+        theirs = storable(theirs);
         let home = self.here.rules.home();
         let us = theirs.reported_by.take();
         let is_ours = |message: &&pb::HitMessage| {
@@ -41,7 +49,9 @@ impl Exchange<'_> {
         sync.is_answered = theirs.answered_at.is_some();
         let (ours, is_followed) =
             (Delivery::own_messages(self.hit, home), self.here.rules.followed(&delivery.source).is_some());
-        let is_new = |it: &&pb::HitMessage| !self.hit.conversation.contains(it) && !self.status.has_purged(it);
+        let is_new = |it: &&pb::HitMessage| {
+            !self.hit.conversation.iter().any(|held| is_same_message(held, it)) && !self.status.has_purged(it)
+        };
         let mut unmatched = ours.clone();
         for message in &theirs.conversation {
             if !is_ours(&message) {
@@ -61,10 +71,11 @@ impl Exchange<'_> {
         while let Some(next) = ours.get(delivery.sent) {
             let written = ours[..=delivery.sent].iter().filter(|it| it.text == next.text).count();
             if theirs.conversation.iter().filter(is_ours).filter(|it| it.text == next.text).count() < written {
-                let request = pb::ConverseRequest { context: None, hit_id: theirs.id.clone(), text: next.text.clone() };
-                let response = self.send(delivery, Some(delivery.sent + 1), request).await?;
+                let request =
+                    pb::ConverseRequest { hit_id: theirs.id.clone(), text: next.text.clone(), ..Default::default() };
+                let response = self.send(delivery, Some(self.write_name(delivery, delivery.sent + 1)), request).await?;
                 // A message that the owner wrote since the fetch is no reply to ours, so it belongs to this exchange.
-                let now = untrusted::hit(response, &self.courier.source).unwrap_or_default();
+                let now = storable(untrusted::hit(response, &self.courier.source).unwrap_or_default());
                 let end = now.conversation.iter().rposition(|it| is_ours(&it)).unwrap_or(0);
                 for message in now.conversation[..end].iter().filter(|it| !is_ours(it) && is_new(it)) {
                     sync.is_answered |= now.answered_at.is_some() && now.answered_at == message.sent_at;
@@ -76,7 +87,28 @@ impl Exchange<'_> {
             }
             delivery.sent += 1;
         }
-        Ok(())
+        self.acknowledge(delivery, &theirs).await
+    }
+
+    /// Marks the owner's notices as read, once our reporter has read all of ours, and one that is as new.
+    async fn acknowledge(&self, delivery: &Delivery, theirs: &pb::Hit) -> Step {
+        let notices = |hit: &pb::Hit| {
+            Vec::from_iter(hit.conversation.iter().filter_map(|it| Some((field_ms(&it.sent_at), it.notice.clone()?))))
+        };
+        let ours = notices(self.hit);
+        let read_until = ours.iter().map(|(at_ms, _)| *at_ms).max().filter(|_| !self.status.has_notice());
+        let is_read = |(at_ms, it): &(Option<u64>, pb::Notice)| it.is_unread && Some(*at_ms) <= read_until;
+        let notice_ids = Vec::from_iter(notices(theirs).into_iter().filter(is_read).map(|(_, it)| it.id));
+        if notice_ids.is_empty() {
+            return Ok(());
+        }
+        let name = codec::encode(&(&self.hit.id, "notices", &notice_ids));
+        let request = pb::ConverseRequest { hit_id: theirs.id.clone(), notice_ids, ..Default::default() };
+        match self.send(delivery, Some(name), request).await {
+            // The owner holds feature version 5, at which only a message marks a notice as read.
+            Err(Problem::Source(Failure::Unsupported)) => Ok(()),
+            result => result.map(drop),
+        }
     }
 
     /// An open desk that reported while the source was down must not learn of a covert alert from the answer.
@@ -110,8 +142,8 @@ impl Exchange<'_> {
                 response => return Ok(untrusted::hit(response?, source)?),
             }
         }
-        // The reporter's authority and our receipt stay here.
-        let pb::Hit { id, search_id, outcome, reason_not_possible, report, .. } = self.hit.clone();
+        // The reporter's authority and our receipt stay here. So does a traveller who is not the subject.
+        let pb::Hit { id, search_id, outcome, reason_not_possible, report, traveller, .. } = self.hit.clone();
         let (alert_id, version_seen) = (delivery.alert_id.clone(), delivery.version);
         let hit = pb::Hit {
             id,
@@ -121,29 +153,35 @@ impl Exchange<'_> {
             outcome,
             reason_not_possible,
             report,
+            traveller: traveller.filter(|_| !is_cleared(self.hit)),
             ..Default::default()
         };
-        let response = self.send(delivery, Some(0), pb::ReportHitRequest { context: None, hit: Some(hit) }).await?;
+        let response = self
+            .send(delivery, Some(self.write_name(delivery, 0)), pb::ReportHitRequest { context: None, hit: Some(hit) })
+            .await?;
         let theirs = untrusted::hit(response, source)?;
         (delivery.delivered, delivery.sent) = (Some((theirs.id.clone(), self.here.now_ms)), 0);
         Ok(theirs)
     }
 
-    /// `write` numbers the report and our messages, so that each has the same request id on every leader.
-    async fn send<M: Outgoing>(&self, delivery: &Delivery, write: Option<usize>, request: M) -> Step<M::Answer> {
+    /// The name of the report, which has the number 0, or of one of our messages.
+    fn write_name(&self, delivery: &Delivery, number: usize) -> Vec<u8> {
+        let mut name = codec::encode(&(&self.hit.id, number));
+        // After our restore, a new message can take the number of a lost one.
+        if number > 0 && self.here.rules.followed(&delivery.source).is_some() {
+            name.extend(Delivery::own_messages(self.hit, self.here.rules.home())[number - 1].encode_to_vec());
+        }
+        name
+    }
+
+    /// A write has a `name`, so that it has the same request id on every leader.
+    async fn send<M: Outgoing>(&self, delivery: &Delivery, name: Option<Vec<u8>>, request: M) -> Step<M::Answer> {
         let mut context = pb::CallContext { search_id: self.hit.search_id.clone(), ..self.courier.context(self.here) };
         if let Some(purpose) = &delivery.purpose {
             context.purpose = Some(pb::Code::new(lists::PURPOSE, purpose));
         }
-        context.request_id = write.map(|number| {
-            let mut name = codec::encode(&(&self.hit.id, number));
-            // After our restore, a new message can take the number of a lost one.
-            if number > 0 && self.here.rules.followed(&delivery.source).is_some() {
-                name.extend(Delivery::own_messages(self.hit, self.here.rules.home())[number - 1].encode_to_vec());
-            }
-            let session = blake3::hash(&name);
-            pb::RequestId { session: session.as_bytes()[..16].to_vec(), sequence: 1 }
-        });
+        context.request_id =
+            name.map(|name| pb::RequestId { session: blake3::hash(&name).as_bytes()[..16].to_vec(), sequence: 1 });
         self.courier.disclose(context, request).await
     }
 }

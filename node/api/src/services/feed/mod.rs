@@ -13,3 +13,4 @@ mod watch;
 
 pub use cursor::revision_of_cursor;
 pub(crate) use cursor::{Scope, feed_cursor};
+pub(crate) use event::is_compacted;

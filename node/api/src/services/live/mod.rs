@@ -96,3 +96,8 @@ fn has_ended(reading: &Reading, source: &pb::LiveSource) -> bool {
 fn entitled<'a>(call: &'a Call, reading: &'a Reading) -> Vec<&'a pb::LiveSource> {
     known(call, reading).filter(|source| admits_purpose(call, reading, source) && !has_ended(reading, source)).collect()
 }
+
+/// The names of those sources.
+pub(super) fn entitled_names(call: &Call, reading: &Reading) -> Vec<String> {
+    entitled(call, reading).into_iter().map(|source| source.name.clone()).collect()
+}

@@ -13,7 +13,7 @@ use crate::{
     errors::{ApiError, ApiResult, ErrorCode},
     outbound::link::{Failure, Lane},
     pipeline::{api::Api, call::Call, read::Reading, write::NO_ID},
-    services::hits::naming_officer,
+    services::hits::{complete, naming_officer},
 };
 
 impl Api {
@@ -47,9 +47,11 @@ impl Api {
             outcome: told.outcome.clone(),
             reason_not_possible: told.reason_not_possible.clone(),
             report: told.report.clone(),
+            traveller: told.traveller.clone(),
             ..Default::default()
         };
         canonicalise(&mut hit, &reading.rules);
+        complete(&mut hit, &reading)?;
         ApiError::unless_valid(ErrorCode::RequestInvalid, "hit", validate_hit(&hit, &reading.rules, reading.now_ms))?;
         let receipt = self.receipt_from(call, "hit.receipt", &told.receipt)?.0;
         let judged = for_outbox(relay, alert, pb::Hit { receipt, conversation: naming_officer(call), ..hit }).await;

@@ -141,6 +141,8 @@ fn candidate(mut found: pb::Candidate, source: &pb::LiveSource, rules: &RuleSet)
         owner: Some(foreign_owner(found.owner, source, rules.home())),
         // Attachments are not fetched from live sources.
         has_photo: false,
+        // Only this store's own hits clear anybody.
+        clearance: None,
         source: Some(origin(found.source, source)),
         ..found
     })

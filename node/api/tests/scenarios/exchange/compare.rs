@@ -89,7 +89,7 @@ async fn changes_in_flight_are_no_difference() {
 async fn both_sides_list_the_alerts_that_the_copy_lacks() {
     let mut states = States::new();
     add_code(&states.nl, "handling", "royal", "Royal");
-    change_agreement(&states.nl, THEIRS, |it| it.handling = codes("handling", &["royal"]));
+    states.nl.change_agreement(THEIRS, |it| it.handling = codes("handling", &["royal"]));
     let erased = states.create(1, |it| core(it).category = code("category", "discreet-check"));
     states.follow().await;
     let id: AlertId = states.search(1).await.1[0].alert_id.parse().unwrap();
@@ -124,7 +124,7 @@ async fn alerts_that_a_narrower_agreement_drops_are_counted_for_the_alarm() {
     states.follow().await;
     states.cancel(&ids[0]);
     states.until_verdict(1, "NO_HIT").await;
-    change_agreement(&states.nl, THEIRS, |it| it.categories = codes("category", &["locate"]));
+    states.nl.change_agreement(THEIRS, |it| it.categories = codes("category", &["locate"]));
     states.until_verdict(3, "NO_HIT").await;
     let checks = Checks::read(&states.gb.store.view(), FOLLOWED).unwrap();
     assert_eq!([0, 25].map(|hours| checks.dropped(world::START_MS + hours * 3_600_000)), [2, 0]);
@@ -146,9 +146,13 @@ async fn after_our_restore_the_lost_hits_and_messages_come_back_once() {
     // Hits are listed by their time.
     sleep(Duration::from_millis(5 * TICK_MS)).await;
     report(&states, officer(), &states.search(2).await.1[0].alert_id).await;
-    call(&states.gb, officer(), pb::ConverseRequest { context: None, hit_id: kept.id.clone(), text: "held".into() })
-        .await
-        .unwrap();
+    call(
+        &states.gb,
+        officer(),
+        pb::ConverseRequest { context: None, hit_id: kept.id.clone(), text: "held".into(), ..Default::default() },
+    )
+    .await
+    .unwrap();
     let lengths =
         async |world, caller| Vec::from_iter(list(world, caller).await.iter().map(|it| it.conversation.len()));
     until("the delivery", async || lengths(&states.nl, dutch(Role::Bureau)).await == [1, 0, 0]).await;
@@ -164,9 +168,13 @@ async fn after_our_restore_the_lost_hits_and_messages_come_back_once() {
     .await
     .unwrap();
 
-    call(&states.gb, officer(), pb::ConverseRequest { context: None, hit_id: kept.id, text: "released".into() })
-        .await
-        .unwrap();
+    call(
+        &states.gb,
+        officer(),
+        pb::ConverseRequest { context: None, hit_id: kept.id, text: "released".into(), ..Default::default() },
+    )
+    .await
+    .unwrap();
     for _ in 0..2 {
         assert_eq!(compare_again(&mut states).await.differences, []);
     }

@@ -26,7 +26,7 @@ async fn each_copy_owes_its_own_proof() {
         call(world, partner(), request).await.unwrap();
     }
     assert_eq!([export(world, partner()).await, export(world, customs.clone()).await], [Ok(()), Ok(())]);
-    change_agreement(world, "fr", |it| it.authorities = codes("authority", &["pjudiciaire"]));
+    world.change_agreement("fr", |it| it.authorities = codes("authority", &["pjudiciaire"]));
     assert_eq!(awaited(world).await, ["douane/desk"]);
     assert_eq!(export(world, customs.clone()).await.unwrap_err(), "AGREEMENT_NOT_IN_FORCE");
     assert_eq!(export(world, caller(Role::Partner, "other")).await.unwrap_err(), "AGREEMENT_UNKNOWN");

@@ -39,7 +39,7 @@ async fn the_copy_converges_through_outages_failovers_and_new_exports() {
                 6 => states.is_up.send_modify(|is_up| *is_up = !*is_up),
                 7 => states.fail_over(),
                 8 => *states.gb.store.lose_answers.lock() = 1,
-                _ => change_agreement(&states.nl, THEIRS, |_| ()),
+                _ => states.nl.change_agreement(THEIRS, |_| ()),
             }
             sleep(Duration::from_millis(random.random_range(0..400))).await;
         }
@@ -94,10 +94,10 @@ async fn the_partners_suspension_hides_its_alerts_and_its_end_erases_them() {
         states.search(2).await.0 == "CANDIDATES"
     })
     .await;
-    change_agreement(&states.nl, THEIRS, |it| it.authorities = codes("authority", &["customs"]));
+    states.nl.change_agreement(THEIRS, |it| it.authorities = codes("authority", &["customs"]));
     until_proven(&states).await;
     assert_eq!(states.search(2).await.0, "NOT_FULLY_SEARCHED");
-    change_agreement(&states.nl, THEIRS, |it| it.authorities.clear());
+    states.nl.change_agreement(THEIRS, |it| it.authorities.clear());
     states.until_verdict(2, "CANDIDATES").await;
     states.gb.set_agreement(OURS, pb::AgreementState::Ended);
     until_proven(&states).await;
@@ -132,10 +132,10 @@ async fn an_alert_that_would_lose_its_cover_is_rejected_until_the_code_lists_agr
 async fn followed_alerts_come_only_from_the_partner_and_go_no_further() {
     let states = States::new();
     states.create(1, |_| ());
-    change_agreement(&states.gb, OURS, |it| it.partner = Some(pb::Party::new("BE")));
+    states.gb.change_agreement(OURS, |it| it.partner = Some(pb::Party::new("BE")));
     states.begin_following().await;
     until("the refusal", async || states.state().await.problem.starts_with("it is a store of NL")).await;
-    change_agreement(&states.gb, OURS, |it| it.partner = Some(pb::Party::new("NL")));
+    states.gb.change_agreement(OURS, |it| it.partner = Some(pb::Party::new("NL")));
     states.until_verdict(1, "CANDIDATES").await;
     states.gb.put_agreement(&pb::Agreement { owners: vec![pb::Party::new("NL")], ..agreement("fr") });
     let search = pb::SearchRequest { context: super::super::under("fr"), ..by_passport(1) };

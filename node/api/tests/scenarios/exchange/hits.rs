@@ -44,7 +44,8 @@ async fn a_hit_and_each_message_arrive_once_however_long_the_outage() {
         let alert_id = states.search(1).await.1.remove(0).alert_id;
         states.is_up.send_replace(false);
         let hit = report(&states, officer(), &alert_id).await;
-        let say = pb::ConverseRequest { context: None, hit_id: hit.id.clone(), text: "held".into() };
+        let say =
+            pb::ConverseRequest { context: None, hit_id: hit.id.clone(), text: "held".into(), ..Default::default() };
         for _ in 0..2 {
             call(&states.gb, officer(), say.clone()).await.unwrap();
         }
@@ -129,9 +130,13 @@ async fn after_its_restore_the_owner_has_each_hit_and_message_or_they_are_undeli
     states.until_verdict(2, "CANDIDATES").await;
     let orphan = report(&states, officer(), &states.search(2).await.1[0].alert_id).await;
     let answered = report(&states, officer(), &alert_id).await;
-    call(&states.gb, officer(), pb::ConverseRequest { context: None, hit_id: kept.id, text: "held".into() })
-        .await
-        .unwrap();
+    call(
+        &states.gb,
+        officer(),
+        pb::ConverseRequest { context: None, hit_id: kept.id, text: "held".into(), ..Default::default() },
+    )
+    .await
+    .unwrap();
     until("all hits", async || there().await.len() == 3 && texts(&there().await) == ["held"]).await;
     let answer = pb::AnswerHitRequest { context: None, hit_id: answered.id, text: "noted".into() };
     call(&states.nl, dutch(Role::Bureau), answer).await.unwrap();
@@ -185,7 +190,12 @@ async fn a_message_after_the_answer_is_first_in_the_owners_inbox() {
         call(
             &states.gb,
             officer(),
-            pb::ConverseRequest { context: None, hit_id: hit_id.clone(), text: "We must release him.".into() },
+            pb::ConverseRequest {
+                context: None,
+                hit_id: hit_id.clone(),
+                text: "We must release him.".into(),
+                ..Default::default()
+            },
         )
         .await
         .unwrap();
@@ -230,7 +240,7 @@ async fn an_answer_between_our_fetch_and_our_message_leaves_the_turn_with_the_ow
     until("the hit", async || !list(&states.nl, owner()).await.is_empty()).await;
     *states.nl.store.delay.lock() = Duration::from_millis(800);
     let answer = pb::AnswerHitRequest { context: None, hit_id: hit_id.clone(), text: "noted".into() };
-    let say = pb::ConverseRequest { context: None, hit_id, text: "held".into() };
+    let say = pb::ConverseRequest { context: None, hit_id, text: "held".into(), ..Default::default() };
     tokio::try_join!(call(&states.nl, owner(), answer), call(&states.gb, officer(), say)).unwrap();
     until("the answer", async || list(&states.gb, officer()).await[0].answered_at.is_some()).await;
     sleep(Duration::from_secs(10)).await;

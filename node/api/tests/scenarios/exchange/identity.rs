@@ -9,7 +9,7 @@ use alert_core::{
 use super::{compare::compare_again, *};
 
 fn grant(states: &States, field: &str) {
-    change_agreement(&states.nl, THEIRS, |it| it.record_fields.as_mut().unwrap().fields.push(field.into()));
+    states.nl.change_agreement(THEIRS, |it| it.record_fields.as_mut().unwrap().fields.push(field.into()));
 }
 
 #[tokio::test(start_paused = true)]
@@ -85,9 +85,9 @@ async fn a_link_follows_its_owner_and_reveals_no_hidden_alert() {
 async fn the_card_has_the_owners_text_and_how_to_tell_the_victim_apart_as_granted() {
     for is_live in [false, true] {
         let states = States::new();
-        change_agreement(&states.nl, THEIRS, |it| {
-            it.candidate_fields.as_mut().unwrap().fields.push("action_texts".into())
-        });
+        states
+            .nl
+            .change_agreement(THEIRS, |it| it.candidate_fields.as_mut().unwrap().fields.push("action_texts".into()));
         let id: AlertId = states
             .create(1, |it| {
                 let mut misused = person(2, "arrest").identities.unwrap().identities.remove(0);

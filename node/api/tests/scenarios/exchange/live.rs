@@ -143,7 +143,7 @@ async fn batches_keep_to_the_partners_quota() {
         let states = States::new();
         states.ask_live();
         states.connect(if is_basic { Release::Adapter } else { Release::Current });
-        change_agreement(&states.nl, THEIRS, |it| it.quota = Some(pb::Quota { per_second, ..Default::default() }));
+        states.nl.change_agreement(THEIRS, |it| it.quota = Some(pb::Quota { per_second, ..Default::default() }));
         let flight = || live_sources::batch(&states.gb, (0..60).filter_map(|it| by_passport(it).query).collect());
         let meanwhile = async {
             sleep(Duration::from_secs(2)).await;

@@ -85,15 +85,6 @@ pub(super) async fn until(what: &str, is_so: impl AsyncFn() -> bool) {
     panic!("waited in vain for {what}");
 }
 
-fn change_agreement(world: &World, id: &str, change: impl FnOnce(&mut pb::Agreement)) {
-    let mut agreement = read_agreement(&world.store.view(), id).unwrap().unwrap();
-    change(&mut agreement);
-    world.run(
-        nca(),
-        Command::PutAgreement { expected_version: agreement.version, agreement: agreement.encode_to_vec() },
-    );
-}
-
 async fn change_rules(world: &World, change: impl FnOnce(&mut pb::ExchangeRules)) -> Result<(), String> {
     let all = read_rules(&world.store.view()).unwrap().unwrap();
     let mut rules = all.exchange().clone();

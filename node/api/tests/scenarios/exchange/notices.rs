@@ -52,15 +52,18 @@ async fn the_end_of_an_alert_reaches_its_reporter_abroad_once() {
         let notices = texts(&here).into_iter().filter(|text| text.contains("has ended"));
         assert_eq!(notices.count(), 1, "{case}");
 
-        call(&states.gb, officer(), pb::ConverseRequest { context: None, hit_id, text: "Released.".into() })
-            .await
-            .unwrap();
+        let say = pb::ConverseRequest { hit_id: hit_id.clone(), text: "Released.".into(), ..Default::default() };
+        call(&states.gb, officer(), say).await.unwrap();
+        assert_eq!(inbox(&states.gb, officer(), None).await[0].turn(), pb::HitTurn::Reporter, "{case}");
+        let notice_ids = entry.unread_notices.iter().flat_map(|it| &it.notice).map(|it| it.id).collect();
+        call(&states.gb, officer(), pb::ConverseRequest { hit_id, notice_ids, ..Default::default() }).await.unwrap();
         assert!(inbox(&states.gb, officer(), None).await.iter().all(|it| it.turn() != pb::HitTurn::Reporter), "{case}");
         if is_erased {
             assert_eq!(list(&states.nl, dutch(Role::Bureau)).await, []);
         } else {
             until("the reply", async || texts(&list(&states.nl, dutch(Role::Bureau)).await).len() == 3).await;
-            assert_eq!(inbox(&states.nl, dutch(Role::Bureau), None).await[0].turn(), pb::HitTurn::Owner);
+            let turn = async || inbox(&states.nl, dutch(Role::Bureau), None).await[0].turn();
+            until("the owner's notice to be read", async || turn().await == pb::HitTurn::Owner).await;
         }
         states.leader.abort();
     }

@@ -35,7 +35,7 @@ async fn a_purpose_outside_the_owners_agreement_finds_nothing_and_names_the_sour
         assert_eq!(found("police-check", number).await, ("CANDIDATES", false));
         assert_eq!(found("immigration", number).await, ("NO_HIT", true));
     }
-    change_agreement(&states.nl, THEIRS, |it| it.purposes = codes("purpose", &["border-control", "immigration"]));
+    states.nl.change_agreement(THEIRS, |it| it.purposes = codes("purpose", &["border-control", "immigration"]));
     until("the new purpose", async || {
         let result = found("immigration", 2).await;
         assert_ne!(result, ("NO_HIT", false));
@@ -43,7 +43,7 @@ async fn a_purpose_outside_the_owners_agreement_finds_nothing_and_names_the_sour
     })
     .await;
     assert_eq!(found("police-check", 1).await, ("NO_HIT", true));
-    change_agreement(&states.nl, THEIRS, |it| it.purposes = codes("purpose", &["immigration"]));
+    states.nl.change_agreement(THEIRS, |it| it.purposes = codes("purpose", &["immigration"]));
     until("the refusal", async || states.state().await.problem.contains("lacks the source's purpose")).await;
     assert_eq!(states.search(1).await, ("NOT_FULLY_SEARCHED", Vec::new()));
     states.leader.abort();

@@ -96,6 +96,7 @@ fn encoded_samples(descriptor: MessageDescriptor) -> impl Iterator<Item = Value>
         let sent = match descriptor.name() {
             "SearchResponse" => alert_proto::encode(message.transcode_to::<pb::SearchResponse>().unwrap()),
             "SearchBatchResponse" => alert_proto::encode(message.transcode_to::<pb::SearchBatchResponse>().unwrap()),
+            "WatchListResponse" => alert_proto::encode(message.transcode_to::<pb::WatchListResponse>().unwrap()),
             _ => message.encode_to_vec(),
         };
         serde_json::to_value(writer.json(&sent, Defaults::Written)).unwrap()

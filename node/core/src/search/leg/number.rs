@@ -83,7 +83,7 @@ pub fn gather(session: &mut Session<'_>, query: &NumberQuery) -> Result<Vec<Tail
 }
 
 /// The lists that can hold answers; each once.
-fn hashes(query: &NumberQuery) -> Vec<[u8; 8]> {
+pub fn hashes(query: &NumberQuery) -> Vec<[u8; 8]> {
     let mut hashes = Vec::with_capacity(16);
     let mut add = |what: NumberKey, number: &str| {
         let part = (matches!(what, NumberKey::Whole)).then_some(NumberKey::Part);

@@ -38,6 +38,11 @@ impl Day {
         Self(u32::from(date.is_a_birthday()) << 31 | u32::from_be_bytes(date.to_bytes()))
     }
 
+    /// As a key of a [`HashTable`], which takes its bucket from the upper bits.
+    pub fn hashed(self) -> u64 {
+        u64::from(self.0).wrapping_mul(0x9e37_79b9_7f4a_7c15)
+    }
+
     /// The partial dates of these years, or the full ones.
     pub fn of_years(from: u16, to: u16, are_full: bool) -> RangeInclusive<Self> {
         let first = |year| u32::from(are_full) << 31 | u32::from(year) << 16;
@@ -164,6 +169,11 @@ impl Segment {
         let later = &self.days[first..];
         let later = if days.start() == days.end() { &later[..later.len().min(1)] } else { later };
         offset(first)..offset(first + later.partition_point(|(day, _)| day <= days.end()))
+    }
+
+    /// The dates of its rows.
+    pub fn days(&self) -> impl Iterator<Item = Day> {
+        self.days.iter().map(|(day, _)| *day)
     }
 
     pub fn names_of(&self, alert: u32) -> &[Name] {

@@ -13,9 +13,14 @@ use alert_synth::{
 
 use super::store::*;
 use crate::{
-    alert::AlertId,
+    alert::{AlertId, StoredAlert},
     pb,
-    search::{SearchAnswer, normalise::scripts::Script},
+    search::{
+        SearchAnswer,
+        normalise::scripts::Script,
+        sieve::{Sieve, SingleIndex},
+    },
+    state::{View, family::Family},
 };
 
 const SEED: u64 = 39;
@@ -141,4 +146,31 @@ fn the_index_finds_what_a_scan_with_the_scorer_finds() {
         "{} of {accepted}: {missed:#?}",
         missed.len()
     );
+}
+
+#[test]
+fn a_sieve_passes_every_query_that_finds_an_alert_and_few_others() {
+    let full = pb::BirthDate { month: Some(5), day: Some(17), ..year(YEAR_BORN, None) };
+    let year_only = Some(pb::PartialDate { year: Some(YEAR_BORN), ..Default::default() });
+    let dates = [Some(date(YEAR_BORN, 5, 17)), Some(date(YEAR_BORN, 5, 11)), Some(date(1930, 2, 2)), year_only, None];
+    let queries = PAIRS.iter().enumerate().map(|(at, it)| query(&it.asked, dates[at % dates.len()], at % 3 == 0));
+    let queries = Vec::from_iter(queries.map(|it| parse(&it).ok()));
+    let rules = crate::alert::sample::rules();
+    let sieve = Sieve::new(queries.iter().cloned(), rules.search_profile());
+    let (mut found, mut passed) = (0, 0);
+    for born in [std::slice::from_ref(&full), &[year(YEAR_BORN - 1, Some(YEAR_BORN + 2))], &[]] {
+        let store = store_of(born);
+        let sifted = BTreeMap::from_iter(store.alerts.keys().map(|id| {
+            let stored = StoredAlert::decode(&store.view.get(Family::Alerts, id.as_bytes()).unwrap().unwrap()).unwrap();
+            (*id, sieve.queries_for(&SingleIndex::new(*id, &stored, Default::default()).unwrap()))
+        }));
+        passed += if born.first() == Some(&full) { 0 } else { sifted.values().map(BTreeSet::len).sum() };
+        for (at, query) in queries.iter().enumerate().filter_map(|(at, it)| Some((at, it.as_ref()?))) {
+            for candidate in store.search_parsed(&officer(), query, rules.search_profile()).found {
+                assert!(sifted[&candidate.id].contains(&at), "seed {SEED}: {} by {}", candidate.title, PAIRS[at].asked);
+                found += 1;
+            }
+        }
+    }
+    assert!(found > 2 * PAIRS.len() && passed * 10 < 2 * PAIRS.len().pow(2), "{found} found, {passed} passed");
 }

@@ -9,7 +9,7 @@ use crate::{
     state::{
         Overlay, View, ViewError,
         family::{Family, key, text},
-        read_home,
+        read_home, scan_prefix,
     },
 };
 
@@ -30,6 +30,16 @@ pub(in crate::state) fn hit_lists(view: &dyn View, viewer: &Viewer) -> Result<Ve
     let (caller, country) = (viewer.caller(), party::canonical(&viewer.caller().country));
     let keeps_foreign = caller.role == Role::Bureau && (viewer.is_gateway() || country != read_home(view)?);
     Ok([list(&country, &caller.authority)].into_iter().chain(keeps_foreign.then(|| list("", ""))).collect())
+}
+
+/// The hits that the authorities of a foreign party have reported.
+pub(in crate::state) fn hits_of_party(view: &dyn View, party: &str) -> Result<Vec<AlertId>, ViewError> {
+    let mut ids = Vec::new();
+    scan_prefix(view, Family::Catalogue, &key(&[b"h", &text(party)]), |key, _| {
+        ids.extend(key.last_chunk().copied().map(AlertId::from_bytes));
+        Ok(true)
+    })?;
+    Ok(ids)
 }
 
 /// Adds or removes the entries of a hit. `alert` is the current label of its alert.

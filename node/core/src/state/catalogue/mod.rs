@@ -24,7 +24,7 @@ pub(super) use alerts::{note_alert, note_mirrored, note_new_alert};
 pub use aliases::read_aliased;
 pub use counts::{AlertEvent, count_alerts, count_events};
 pub use hits::{HitEvent, scan_hit_events};
-pub(super) use hits::{hit_lists, note_hit};
+pub(super) use hits::{hit_lists, hits_of_party, note_hit};
 pub(super) use merge::Merged;
 
 use super::ViewError;

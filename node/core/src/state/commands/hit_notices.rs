@@ -1,25 +1,19 @@
-//! Tells the reporter of a hit that its alert has ended, is restricted or has changed. It needs feature version 5.
+//! Tells the reporter of a hit how its alert has changed, as the reporter sees it. It needs feature version 5.
 //!
 //! A notice is a message in the hit's conversation, so every client and partner gets it. The reporter has the turn
-//! until it replies. A hit names neither the reporter's agreement nor its purpose, and its whole authority can read it. So
-//! an alert counts as withdrawn if any caller of that authority has lost sight of it.
+//! until it has read each one.
 
 use serde::{Deserialize, Serialize};
 
-use super::{hit_status::HitStatus, hits};
+use super::{hit_status::HitStatus, hits, notice_messages as messages, notices_of_version_5};
 use crate::{
-    alert::{
-        Agreement, AlertId, Caller, LabelId, Partition, Role, RuleSet, Sight, Viewer,
-        lifecycle::action_for,
-        rules::lists,
-        time::{field_ms, from_ms},
-    },
-    limits::HIT_ANSWERS_RESERVED,
-    pb,
-    search::subject_keys::SubjectKeys,
+    alert::{Agreement, AlertId, Caller, LabelId, Partition, Role, RuleSet, Sight, Viewer, party, time::field_ms},
+    pb::{self, AnswerDifference as Difference},
+    search::difference::{Shown, compare},
     state::{
-        DAY_MS, View, ViewError,
-        alerts::Loaded,
+        DAY_MS, DIFFERENCES_LEVEL, View, ViewError,
+        alerts::{self, Loaded},
+        catalogue,
         command::{Done, Outcome},
         context::Context,
         exchange::read_delivery,
@@ -31,26 +25,13 @@ use crate::{
     },
 };
 
-/// `HitMessage.sent_by` of a notice. Partners' stores recognise it.
-const SENDER: &str = "alert store";
-/// A conversation keeps only this many, so that notices leave room for answers.
-const NOTICES_MAX: usize = HIT_ANSWERS_RESERVED / 2;
 /// How long the notice of an erased alert waits for its reporter.
 const REMNANT_KEPT_MS: u64 = 30 * DAY_MS;
-
-/// The texts count in the state hash, so they must never change. One text covers every loss of sight, because its
-/// cause may be secret.
-const WITHDRAWN: &str = "This alert has ended, or is no longer available to you. \
-    Check with its owner before you take or continue any action, and reply here. \
-    If a search still finds it, report a new hit.";
-const CHANGED: &str = "The subject or the requested action of this alert has changed. \
-    Read it again before you take or continue any action, and reply here.";
-const RESTORED: &str = "This alert is in force again. Read it again before you take any action, and reply here.";
 
 /// The part of a [`HitStatus`] that is about notices.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(in crate::state) struct Notices {
-    /// The reporter has not replied to the last one.
+    /// One of them is unread.
     pub is_pending: bool,
     /// No agreement in force lets the reporter read the last one.
     is_unreachable: bool,
@@ -66,121 +47,39 @@ pub(in crate::state) fn is_enabled(view: &dyn View) -> Result<bool, ViewError> {
     Ok(read_command_level(view)? >= HIT_NOTICES_LEVEL)
 }
 
-pub(in crate::state) fn is_notice(message: &pb::HitMessage) -> bool {
-    message.sent_by == SENDER && [WITHDRAWN, CHANGED, RESTORED].contains(&message.text.as_str())
+/// True if notices have their differences, and only a call that names one marks it as read.
+pub(super) fn are_named(view: &dyn View) -> Result<bool, ViewError> {
+    Ok(read_command_level(view)? >= DIFFERENCES_LEVEL)
 }
 
-/// True for a notice about a followed alert that this store wrote. It has no sender, and the owner does not get it.
-pub(in crate::state) fn is_local(message: &pb::HitMessage) -> bool {
-    message.from.is_none() && is_notice(message)
+/// False for an agreement that has ended or run out.
+pub(super) fn lasts(agreement: &pb::Agreement, now_ms: u64) -> bool {
+    agreement.state() != pb::AgreementState::Ended && field_ms(&agreement.valid_until).is_none_or(|it| it > now_ms)
 }
 
-/// What one caller is asked to do.
-#[derive(PartialEq)]
-struct Request<'a> {
-    category: &'a str,
-    action: Option<pb::Code>,
-    /// The owner's texts reach a caller even beside a substitute action.
-    texts: &'a [pb::LocalisedText],
+/// The content of one notice. Without differences there is none.
+pub(super) struct Told {
+    pub differences: Vec<Difference>,
+    /// See `pb::Notice`.
+    pub open_differences: Vec<Difference>,
+    /// No agreement in force lets the reporter read it.
+    pub is_unreachable: bool,
 }
 
-/// The callers of the reporter's authority that could see the version in its hit.
-struct Reporter {
-    viewers: Vec<Viewer>,
-    partition: Partition,
-    /// The role that reported; `None` if it is not known.
-    role: Option<Role>,
-}
-
-impl Reporter {
-    fn of(writer: &Writer<'_>, rules: &RuleSet, Case { id, hit, seen }: &Case) -> Result<Self, ViewError> {
-        let country = hit.reported_by.clone().unwrap_or_default().code;
-        let (is_partner, authority) = (country != rules.home(), hit.reporting_authority.clone().unwrap_or_default());
-        let role = if is_partner { Role::Partner } else { Role::Search };
-        let caller = Caller { country, authority: authority.value, system: String::new(), role };
-        let mut agreements = vec![None];
-        if is_partner {
-            let lasts = |it: &&pb::Agreement| {
-                it.state() != pb::AgreementState::Ended
-                    && field_ms(&it.valid_until).is_none_or(|until_ms| until_ms > writer.meta.time_ms)
-            };
-            let all = read_agreements(writer.view())?;
-            agreements =
-                all.iter().filter(lasts).map(Agreement::new).filter(|it| it.is_for(&caller)).map(Some).collect();
-        }
-        let mut viewers = Vec::new();
-        for agreement in agreements {
-            let viewer = Viewer::of_authority(caller.clone(), agreement, rules);
-            let purposes =
-                rules.list(lists::PURPOSE).into_iter().flat_map(|list| list.entries()).map(|(value, _)| value);
-            let purposes = purposes.filter(|purpose| viewer.agreement().is_none_or(|it| it.allows_purpose(purpose)));
-            viewers.extend(purposes.map(|purpose| viewer.clone().for_purpose(Some(purpose))));
-        }
-        viewers.retain(|viewer| viewer.sight(&seen.label) != Sight::Hidden);
-        Ok(Self { viewers, partition: seen.label.partition, role: HitStatus::read(writer.view(), *id)?.notices.role })
-    }
-
-    /// True for a covert version of the open alert that it saw. Open desks can read the hit.
-    fn must_not_describe(&self, version: &Loaded) -> bool {
-        self.partition == Partition::Open && version.label.partition != Partition::Open
-    }
-
-    /// `None` if the version is not in force for the viewer. Without a viewer, only its state and a block count.
-    fn request<'a>(&self, viewer: Option<&Viewer>, version: &'a Loaded, rules: &RuleSet) -> Option<Request<'a>> {
-        let Loaded { alert, label, stored } = version;
-        let is_shown = version.state() == pb::AlertState::Active
-            && !label.blocked
-            && !(self.role == Some(Role::SearchOpen) && self.must_not_describe(version))
-            && viewer.is_none_or(|it| it.sight(label) != Sight::Hidden);
-        is_shown.then(|| Request {
-            category: &label.category,
-            action: viewer
-                .and_then(|it| action_for(alert, it.territories(), rules, stored.header.changed_at_ms).action),
-            texts: alert.action.as_ref().map_or(&[], |section| &section.texts),
-        })
-    }
-
-    /// The gravest notice that any of its callers needs. No `after` is an erasure.
-    fn notice(&self, before: &Loaded, after: Option<&Loaded>, rules: &RuleSet) -> Option<&'static str> {
-        let has_same_subject = after.is_none_or(|after| is_same_subject(&before.alert, &after.alert));
-        let for_viewer = |viewer| match (
-            self.request(viewer, before, rules),
-            after.and_then(|after| self.request(viewer, after, rules)),
-        ) {
-            (None, None) => None,
-            (Some(_), None) => Some(WITHDRAWN),
-            (None, Some(_)) => Some(RESTORED),
-            (Some(old), Some(new)) => (old != new || !has_same_subject).then_some(CHANGED),
-        };
-        // The reporter's rights may have changed since, or it is the owner's bureau, which sees more.
-        let viewers = self.viewers.iter().map(Some).chain(self.viewers.is_empty().then_some(None));
-        let needed = Vec::from_iter(viewers.filter_map(for_viewer));
-        let gravest = [WITHDRAWN, CHANGED, RESTORED].into_iter().find(|notice| needed.contains(notice));
-        gravest.map(|notice| if after.is_some_and(|it| self.must_not_describe(it)) { WITHDRAWN } else { notice })
-    }
-}
-
-/// A further alias or number leaves the person who was stopped the subject.
-fn is_same_subject(before: &pb::Alert, after: &pb::Alert) -> bool {
-    let [old, new] = [before, after].map(|it| it.identities.clone().unwrap_or_default());
-    let keeps_gender =
-        |it: &pb::Identity| it.gender.is_none() || new.identities.iter().any(|new| new.gender == it.gender);
-    SubjectKeys::of(before).is_within(&SubjectKeys::of(after))
-        && old.roles == new.roles
-        && old.identities.iter().all(keeps_gender)
-}
+/// One side of a comparison: a version, or none after an erasure, and the reporter's agreement if it is a partner.
+type Side<'a> = (Option<&'a Loaded>, Option<&'a pb::Agreement>);
 
 /// A hit whose reporter may have acted, with the version that it saw.
-struct Case {
+pub(super) struct Case {
     id: AlertId,
     hit: pb::Hit,
-    seen: Loaded,
+    pub status: HitStatus,
+    pub seen: Loaded,
 }
 
 impl Case {
     fn read(view: &dyn View, id: AlertId) -> Result<Option<Self>, ViewError> {
-        let is_open = |hit: &pb::Hit| hit.outcome.as_ref().is_none_or(|it| it.value != "not-the-subject");
-        let Some(hit) = hits::read_stored_hit(view, id)?.filter(is_open) else { return Ok(None) };
+        let Some(hit) = hits::read_stored_hit(view, id)?.filter(|it| !hits::is_cleared(it)) else { return Ok(None) };
         let Some(seen) = read_version(view, hits::hit_subject(&hit.alert_id), hit.version_seen)? else {
             return Ok(None);
         };
@@ -192,7 +91,7 @@ impl Case {
             (seen.stored.header.state, seen.label.state) =
                 (pb::AlertState::Active.into(), pb::AlertState::Active.into());
         }
-        Ok(Some(Self { id, hit, seen }))
+        Ok(Some(Self { id, hit, status: HitStatus::read(view, id)?, seen }))
     }
 
     fn all(view: &dyn View, alert: AlertId) -> Result<Vec<Self>, ViewError> {
@@ -203,7 +102,68 @@ impl Case {
         ids.into_iter().filter_map(|id| Self::read(view, id).transpose()).collect()
     }
 
-    /// Writes a notice if the step from `before` to `after` concerns the reporter.
+    /// The reporter, as a partner or an officer.
+    pub fn caller(&self, rules: &RuleSet) -> Caller {
+        let country = self.hit.reported_by.clone().unwrap_or_default().code;
+        let role = if country == rules.home() { Role::Search } else { Role::Partner };
+        let authority = self.hit.reporting_authority.clone().unwrap_or_default().value;
+        Caller { country, authority, system: String::new(), role }
+    }
+
+    /// The agreement by which a partner reads the hit: its own while that lasts, or else one that covers the alert.
+    fn agreement<'a>(&self, all: &'a [pb::Agreement], rules: &RuleSet, now_ms: u64) -> Option<&'a pb::Agreement> {
+        let covers = |it: &pb::Agreement| {
+            let viewer = Viewer::of_authority(self.caller(rules), Some(Agreement::new(it)), rules);
+            viewer.agreement().is_some() && viewer.is_concerned(&self.seen.label)
+        };
+        let is_own = |it: &pb::Agreement| it.id == self.hit.agreement_id;
+        all.iter().filter(|it| is_own(it) || covers(it)).min_by_key(|it| (!lasts(it, now_ms), !is_own(it)))
+    }
+
+    /// The reporter, and the same caller without the right to covert alerts.
+    fn viewers(&self, agreement: Option<&pb::Agreement>, rules: &RuleSet) -> [Viewer; 2] {
+        let caller = self.caller(rules);
+        let is_own_agreement = agreement.is_none_or(|it| it.id == self.hit.agreement_id);
+        let purpose = self.hit.purpose.as_ref().filter(|_| is_own_agreement).map(|it| it.value.as_str());
+        let terms = agreement.map(Agreement::new).filter(|it| purpose.is_none_or(|purpose| it.allows_purpose(purpose)));
+        let roles = match caller.role {
+            Role::Partner => [Role::Partner; 2],
+            role => [self.status.notices.role.unwrap_or(role), Role::SearchOpen],
+        };
+        // The reporter reads its notices once a suspended source is back.
+        let [reporter, open] = roles.map(|role| {
+            Viewer::of_authority(Caller { role, ..caller.clone() }, terms.clone(), rules)
+                .for_purpose(purpose)
+                .with_every_source()
+        });
+        [reporter, open.within(&pb::CallerScope::default())]
+    }
+
+    fn compare(&self, before: Side<'_>, after: Side<'_>, rules: &RuleSet, now_ms: u64) -> Result<Told, ViewError> {
+        let shown = |(version, agreement): Side<'_>| -> Result<[Option<Shown>; 2], ViewError> {
+            let [reporter, open] = self.viewers(agreement, rules);
+            let is_in_force = |it: &&Loaded| it.state() == pb::AlertState::Active && !it.label.blocked;
+            let Some(version) = version.filter(|it| is_in_force(it) && reporter.sight(&it.label) != Sight::Hidden)
+            else {
+                return Ok([None, None]);
+            };
+            let shown = Shown::of(&version.stored, &reporter, rules, version.stored.header.changed_at_ms)?;
+            // A hit on a covert version has no other readers.
+            let is_open = self.seen.label.partition != Partition::Open || open.sight(&version.label) != Sight::Hidden;
+            Ok([Some(shown.clone()), is_open.then_some(shown)])
+        };
+        let (old, new) = (shown(before)?, shown(after)?);
+        let [differences, open_differences] = [0, 1].map(|it| compare(old[it].as_ref(), new[it].as_ref()));
+        let caller = self.caller(rules);
+        let is_reachable = after.1.map(Agreement::new).is_some_and(|it| it.is_for(&caller) && it.in_force(now_ms));
+        Ok(Told {
+            differences: if differences.is_empty() { open_differences.clone() } else { differences },
+            open_differences,
+            is_unreachable: caller.role == Role::Partner && !is_reachable,
+        })
+    }
+
+    /// Writes a notice if the step from `before` to `after` concerns the reporter. No `after` is an erasure.
     fn tell(
         &self,
         writer: &mut Writer<'_>,
@@ -211,33 +171,64 @@ impl Case {
         before: &Loaded,
         after: Option<&Loaded>,
     ) -> Result<(), ViewError> {
-        let reporter = Reporter::of(writer, rules, self)?;
-        let Some(text) = reporter.notice(before, after, rules) else { return Ok(()) };
+        let (view, now_ms) = (writer.view(), writer.meta.time_ms);
+        let told = if are_named(view)? {
+            let all = if self.caller(rules).role == Role::Partner { read_agreements(view)? } else { Vec::new() };
+            let agreement = self.agreement(&all, rules, now_ms);
+            self.compare((Some(before), agreement), (after, agreement), rules, now_ms)?
+        } else {
+            notices_of_version_5::told(writer, rules, self, before, after)?
+        };
+        self.write(writer, rules, &told, after.unwrap_or(before))
+    }
+
+    fn write(&self, writer: &mut Writer<'_>, rules: &RuleSet, told: &Told, current: &Loaded) -> Result<(), ViewError> {
+        if told.differences.is_empty() {
+            return Ok(());
+        }
         let from = read_delivery(writer.view(), self.id)?.is_none().then(|| pb::Party::new(rules.home()));
-        let (mut hit, current) = (self.hit.clone(), after.unwrap_or(before));
-        append(&mut hit, message(text, from, writer.meta.time_ms));
-        let is_partner = hit.reported_by.as_ref().is_some_and(|it| it.code != rules.home());
-        let is_unreachable = is_partner
-            && !reporter.viewers.iter().flat_map(Viewer::agreement).any(|it| it.in_force(writer.meta.time_ms));
-        HitStatus::change(writer, self.id, |status| {
-            (status.notices.is_pending, status.notices.is_unreachable) = (true, is_unreachable);
+        let (mut hit, now_ms) = (self.hit.clone(), writer.meta.time_ms);
+        let notice = if are_named(writer.view())? {
+            messages::upgrade(&mut hit.conversation, self.status.has_notice());
+            messages::unread(&hit, [&told.differences, &told.open_differences], from, now_ms)
+        } else {
+            messages::plain(&told.differences, from, now_ms)
+        };
+        let (id, is_covert) = (self.id, messages::is_covert(&notice));
+        messages::append(&mut hit, notice);
+        HitStatus::change(writer, id, |status| {
+            (status.notices.is_pending, status.notices.is_unreachable) = (true, told.is_unreachable);
         })?;
-        hits::set_unanswered(writer, self.id, &hit, Some(&current.label), true)?;
-        hits::store(writer, self.id, &hit)
+        hits::set_unanswered(writer, id, &hit, Some(&current.label), true)?;
+        hits::store_for(writer, id, &hit, is_covert)
     }
 }
 
-fn message(text: &str, from: Option<pb::Party>, now_ms: u64) -> pb::HitMessage {
-    pb::HitMessage { from, sent_at: Some(from_ms(now_ms)), text: text.into(), sent_by: SENDER.into() }
-}
-
-fn append(hit: &mut pb::Hit, notice: pb::HitMessage) {
-    hit.conversation.push(notice);
-    if hit.conversation.iter().filter(|it| is_notice(it)).count() > NOTICES_MAX
-        && let Some(oldest) = hit.conversation.iter().position(is_notice)
+/// For an agreement that is about to get the terms `new`.
+pub(super) fn follow_terms(step: &mut Context<'_, '_>, new: &pb::Agreement) -> Result<(), ViewError> {
+    let (all, now_ms) = (read_agreements(step.writer.view())?, step.now_ms());
+    let Some(old) = all.iter().find(|it| it.id == new.id) else { return Ok(()) };
+    if !are_named(step.writer.view())?
+        || Agreement::new(old) == Agreement::new(&pb::Agreement { version: old.version, ..new.clone() })
     {
-        hit.conversation.remove(oldest);
+        return Ok(());
     }
+    let partner = party::canonical(old.partner.as_ref().map_or("", |it| &it.code));
+    for id in catalogue::hits_of_party(step.writer.view(), &partner)? {
+        let Some(mut case) = Case::read(step.writer.view(), id)? else { continue };
+        if case.agreement(&all, step.rules, now_ms).is_none_or(|it| it.id != new.id) {
+            continue;
+        }
+        // The partner keeps the hit under any later terms.
+        if case.hit.agreement_id != new.id {
+            (case.hit.agreement_id, case.hit.purpose) = (new.id.clone(), None);
+            step.writer.set(Family::Hits, family::hit(id), Some(prost::Message::encode_to_vec(&case.hit)))?;
+        }
+        let Some(current) = alerts::load(step.writer, hits::hit_subject(&case.hit.alert_id))? else { continue };
+        let told = case.compare((Some(&current), Some(old)), (Some(&current), Some(new)), step.rules, now_ms)?;
+        case.write(step.writer, step.rules, &told, &current)?;
+    }
+    Ok(())
 }
 
 /// For each new version of a stored alert.
@@ -277,7 +268,7 @@ pub(in crate::state) fn receive(
     // A message that the owner wrote before our own notice must not read as its last word.
     for mut at in 1..hit.conversation.len() {
         while let [.., notice, late] = &hit.conversation[..=at]
-            && is_local(notice)
+            && messages::is_local(notice)
             && field_ms(&late.sent_at) < field_ms(&notice.sent_at)
         {
             hit.conversation.swap(at - 1, at);
@@ -285,14 +276,20 @@ pub(in crate::state) fn receive(
         }
     }
     let is_stored_here = hit.alert_id.parse::<AlertId>().is_ok();
+    let are_named = are_named(writer.view())?;
     HitStatus::change(writer, id, |status| {
-        for notice in notices {
+        for mut notice in notices {
             if is_stored_here {
                 status.notices.skipped_ms.push(field_ms(&notice.sent_at).unwrap_or(0));
-            } else {
-                status.notices.is_pending = true;
-                append(hit, notice);
+                continue;
             }
+            if are_named {
+                messages::upgrade(&mut hit.conversation, status.notices.is_pending);
+                messages::upgrade(std::slice::from_mut(&mut notice), true);
+                notice.notice.iter_mut().for_each(|it| it.is_unread = true);
+            }
+            status.notices.is_pending = true;
+            messages::append(hit, notice);
         }
     })
 }
@@ -323,7 +320,7 @@ impl Notified {
         for revision in written.revision + 1..=done.revision {
             match read_change(view, revision)? {
                 Some(Change::Alert { after: Some(label), .. }) => is_own = owner_of(label)? == owner,
-                Some(Change::Hit { id }) if is_own => {
+                Some(Change::Hit { id } | Change::CovertNotice { id }) if is_own => {
                     notified.hits += 1;
                     notified.unreachable += usize::from(HitStatus::read(view, id)?.notices.is_unreachable);
                 }
@@ -343,17 +340,28 @@ pub(in crate::state) struct Remnant {
 }
 
 impl Remnant {
-    /// Notifies the reporters of an alert that is about to be erased, and returns the notices that await a reply.
+    /// Notifies the reporters of an alert that is about to be erased, and returns the notices that are unread.
     pub fn collect(step: &mut Context<'_, '_>, alert: AlertId, current: &Loaded) -> Result<Vec<Self>, ViewError> {
         let (mut remnants, now_ms) = (Vec::new(), step.now_ms());
         for case in Case::all(step.writer.view(), alert)? {
             case.tell(step.writer, step.rules, current, None)?;
-            let (status, Case { id, hit, seen }) = (HitStatus::read(step.writer.view(), case.id)?, case);
+            let (view, Case { id, hit, seen, .. }) = (step.writer.view(), case);
+            let (status, from) = (HitStatus::read(view, id)?, Some(pb::Party::new(step.rules.home())));
+            let notice = if are_named(view)? {
+                let mut told = hits::read_stored_hit(view, id)?.unwrap_or_default();
+                messages::upgrade(&mut told.conversation, status.has_notice());
+                messages::hide_covert(&mut told);
+                let open: &[_] = if messages::has_unread(&told) { &[Difference::Gone] } else { &[] };
+                messages::unread(&pb::Hit::default(), [&[Difference::Gone], open], from, now_ms)
+            } else {
+                messages::plain(&[Difference::Gone], from, now_ms)
+            };
             let hit = pb::Hit {
                 receipt: String::new(),
                 reason_not_possible: String::new(),
                 report: None,
-                conversation: vec![message(WITHDRAWN, Some(pb::Party::new(step.rules.home())), now_ms)],
+                traveller: None,
+                conversation: vec![notice],
                 ..hit
             };
             if status.notices.is_pending {

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     hit_notices::{self, Notices},
-    hits,
+    hits, notice_messages,
 };
 use crate::{
     alert::{
@@ -76,7 +76,16 @@ impl HitStatus {
         bytes
     }
 
-    /// True until the reporter replies to a notice that its alert has ended or changed.
+    /// Leaves of `hit` and of its status what a caller may know, and gives every notice its `notice`.
+    pub fn narrow(&mut self, hit: &mut pb::Hit, sees_covert: bool) {
+        notice_messages::upgrade(&mut hit.conversation, self.notices.is_pending);
+        if !sees_covert {
+            notice_messages::hide_covert(hit);
+        }
+        self.notices.is_pending = notice_messages::has_unread(hit);
+    }
+
+    /// True while a notice that its alert has ended or changed is unread.
     pub fn has_notice(&self) -> bool {
         self.notices.is_pending
     }
@@ -113,7 +122,7 @@ impl HitStatus {
 
     /// True for a message of the owner that must not be fetched again.
     pub fn has_purged(&self, message: &pb::HitMessage) -> bool {
-        let times = if hit_notices::is_notice(message) { &self.notices.skipped_ms } else { &self.purged_ms };
+        let times = if notice_messages::is_notice(message) { &self.notices.skipped_ms } else { &self.purged_ms };
         times.contains(&field_ms(&message.sent_at).unwrap_or(0))
     }
 
@@ -173,7 +182,7 @@ pub(in crate::state) fn remove_owners_messages(
 ) -> Result<(), ViewError> {
     let (home, has_notices) = (step.rules.home(), hit_notices::is_enabled(step.writer.view())?);
     let is_owners = |it: &mut pb::HitMessage| {
-        it.from.as_ref().is_none_or(|from| from.code != home) && !(has_notices && hit_notices::is_notice(it))
+        it.from.as_ref().is_none_or(|from| from.code != home) && !(has_notices && notice_messages::is_notice(it))
     };
     let removed = hit.conversation.extract_if(.., is_owners);
     let times = Vec::from_iter(removed.map(|it| field_ms(&it.sent_at).unwrap_or(0)));

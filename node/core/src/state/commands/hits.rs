@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use prost::Message;
 
-use super::{hit_notices, hit_status::HitStatus};
+use super::{hit_notices, hit_status::HitStatus, notice_messages};
 use crate::{
     alert::{
         AlertId, Label, Role, RuleSet, StoredAlert, Viewer, is_urgent, party,
@@ -12,6 +12,7 @@ use crate::{
         time::{field_ms, from_ms},
     },
     limits, pb,
+    search::subject_keys::document_key,
     state::{
         View, ViewError,
         alerts::{
@@ -25,7 +26,7 @@ use crate::{
             Family, {self},
         },
         feed::Change,
-        read_home, read_label,
+        findings, read_home, read_label,
         view::{Overlay, read_ids, scan_prefix},
         writer::Writer,
     },
@@ -49,8 +50,8 @@ pub(crate) fn report(step: &mut Context<'_, '_>, id: AlertId, hit: &[u8]) -> App
     Ok(step.done(id, 1, 0, Outcome::Created))
 }
 
-/// Stores the finding of a second check once, however often it is reported. No officer has confirmed it, so it does
-/// not go to an owner abroad.
+/// At feature version 5, stores the finding of a second check as a hit, once however often it is reported. No officer has
+/// confirmed it, so it does not go to an owner abroad.
 pub(crate) fn report_recheck(step: &mut Context<'_, '_>, id: AlertId, hit: &[u8], was_shown: bool) -> Applied {
     let hit = pb::Hit::decode(hit).map_err(undecodable)?;
     let identity = |it: &pb::Hit| {
@@ -125,7 +126,35 @@ pub(crate) fn add(
 ) -> Result<(), ViewError> {
     step.writer.insert(Family::Hits, family::hit_of_alert(hit_subject(&hit.alert_id), id), country_of(hit).into());
     set_unanswered(step.writer, id, hit, label, true)?;
-    store(step.writer, id, hit)
+    list_documents(step.writer, id, hit, true)?;
+    store_for(step.writer, id, hit, hit.conversation.first().is_some_and(notice_messages::is_covert))
+}
+
+/// Lists a hit under the documents of its traveller, or no longer.
+fn list_documents(writer: &mut Writer<'_>, id: AlertId, hit: &pb::Hit, is_listed: bool) -> Result<(), ViewError> {
+    for document in hit.traveller.iter().flat_map(|it| &it.documents).filter_map(|it| document_key(&it.number)) {
+        let key =
+            [family::TRAVELLER_DOCUMENTS, &document, hit_subject(&hit.alert_id).as_bytes(), id.as_bytes()].concat();
+        writer.set(Family::Hits, key, is_listed.then(Vec::new))?;
+    }
+    Ok(())
+}
+
+/// The hits whose traveller has a document with this number, on one alert or on any.
+pub fn hits_with_document(view: &dyn View, number: &str, alert: Option<AlertId>) -> Result<Vec<AlertId>, ViewError> {
+    let Some(document) = document_key(number) else { return Ok(Vec::new()) };
+    let prefix = [family::TRAVELLER_DOCUMENTS, &document, alert.as_ref().map_or(&[], |it| it.as_bytes())].concat();
+    let mut ids = Vec::new();
+    scan_prefix(view, Family::Hits, &prefix, |key, _| {
+        ids.extend(key.last_chunk().copied().map(AlertId::from_bytes));
+        Ok(true)
+    })?;
+    Ok(ids)
+}
+
+/// True if the officer found that it was another person or object.
+pub fn is_cleared(hit: &pb::Hit) -> bool {
+    hit.outcome.as_ref().is_some_and(|it| it.value == "not-the-subject")
 }
 
 /// Who reported it.
@@ -143,29 +172,56 @@ fn count_unanswered(view: &dyn View, alert: AlertId, country: &str) -> Result<us
     Ok(count)
 }
 
-pub(crate) fn message(step: &mut Context<'_, '_>, id: AlertId, message: &[u8], answers: bool) -> Applied {
-    let mut message = pb::HitMessage::decode(message).map_err(undecodable)?;
+/// Adds a message, or marks the notices with `notice_ids` as read, or both.
+pub(crate) fn message(
+    step: &mut Context<'_, '_>,
+    id: AlertId,
+    message: Option<&[u8]>,
+    answers: bool,
+    notice_ids: &[u64],
+) -> Applied {
+    let message = message.map(pb::HitMessage::decode).transpose().map_err(undecodable)?;
     let mut hit = read_stored_hit(step.writer.view(), id)?.ok_or(Rejection::NotFound)?;
-    message.sent_at = Some(from_ms(step.now_ms()));
     let notices = HitStatus::read(step.writer.view(), id)?.notices;
     let (is_owner, now_ms) = (answers || speaks_for_owner(step, id, &hit)?, step.now_ms());
-    let acknowledges = notices.is_pending
-        && !answers
-        && is_reporter(step, &hit)
-        && (!is_owner || notices.role.is_none_or(|role| role == Role::Bureau));
-    // After an erasure a message only acknowledges the notice, because its text may repeat the erased data.
+    let may_acknowledge =
+        !answers && is_reporter(step, &hit) && (!is_owner || notices.role.is_none_or(|role| role == Role::Bureau));
+    if !notice_ids.is_empty() && !may_acknowledge {
+        return Err(invalid("notice_ids", "only the reporter of a hit can mark its notices as read"));
+    }
+    // After an erasure no text is stored, because it may repeat the erased data.
     let is_kept = notices.remnant_of.is_none();
-    hit.conversation.extend(is_kept.then_some(message));
+    let message = message.filter(|_| is_kept).map(|it| pb::HitMessage { sent_at: Some(from_ms(now_ms)), ..it });
+    let (are_named, has_message) = (hit_notices::are_named(step.writer.view())?, message.is_some());
+    let (mut acknowledges, mut is_pending) =
+        (notices.is_pending && may_acknowledge, notices.is_pending && !may_acknowledge);
+    let mut is_covert = false;
+    if are_named {
+        notice_messages::upgrade(&mut hit.conversation, notices.is_pending);
+        let all = hit.conversation.iter_mut().flat_map(|it| &mut it.notice);
+        let mut read = Vec::from_iter(all.filter(|it| it.is_unread && notice_ids.contains(&it.id)));
+        read.iter_mut().for_each(|it| it.is_unread = false);
+        acknowledges = !read.is_empty();
+        if !acknowledges && !has_message {
+            return Ok(step.done(id, hit.conversation.len() as u64 + 1, 0, Outcome::Unchanged));
+        }
+        is_covert = !has_message && read.iter().all(|it| it.open_differences.is_empty());
+        is_pending = notice_messages::has_unread(&hit);
+    }
+    hit.conversation.extend(message);
     // However much others write, the owner can answer, and the reporter can acknowledge.
     let reserve = if answers || acknowledges { limits::HIT_ANSWERS_RESERVED } else { 0 };
     let messages_max = limits::HIT_MESSAGES_MAX + reserve;
     let bytes_max = limits::HIT_MESSAGES_BYTES_MAX + reserve * limits::LONG_TEXT_BYTES_MAX;
-    check_length(&hit.conversation, messages_max, bytes_max, "messages about one hit")?;
+    if has_message || !are_named {
+        let counted = Vec::from_iter(hit.conversation.iter().filter(|it| it.notice.is_none()).cloned());
+        check_length(&counted, messages_max, bytes_max, "messages about one hit")?;
+    }
     HitStatus::change(step.writer, id, |it| {
-        it.notices.is_pending &= !acknowledges;
+        it.notices.is_pending = is_pending;
         match is_owner {
             // A bureau that has reported a hit on its own alert passes the turn to nobody.
-            _ if !is_kept || is_owner && acknowledges => {}
+            _ if !has_message || is_owner && acknowledges => {}
             true => it.owner_writes(&hit, answers),
             false => it.reporter_writes(now_ms),
         }
@@ -176,7 +232,7 @@ pub(crate) fn message(step: &mut Context<'_, '_>, id: AlertId, message: &[u8], a
     relist(step, id, &mut hit, answers)?;
     outbox::note_work(step.writer, id)?;
     let version = hit.conversation.len() as u64 + 1;
-    store(step.writer, id, &hit)?;
+    store_for(step.writer, id, &hit, is_covert)?;
     Ok(step.done(id, version, 0, Outcome::Changed))
 }
 
@@ -226,8 +282,13 @@ fn load_alert_of(step: &Context<'_, '_>, hit: &pb::Hit) -> Applied<(AlertId, Loa
 }
 
 pub(crate) fn store(writer: &mut Writer<'_>, id: AlertId, hit: &pb::Hit) -> Result<(), ViewError> {
+    store_for(writer, id, hit, false)
+}
+
+/// With `is_covert`, only callers with the right to covert alerts learn that the hit has changed.
+pub(super) fn store_for(writer: &mut Writer<'_>, id: AlertId, hit: &pb::Hit, is_covert: bool) -> Result<(), ViewError> {
     writer.meta.revision += 1;
-    writer.tell(Change::Hit { id });
+    writer.tell(if is_covert { Change::CovertNotice { id } } else { Change::Hit { id } });
     add_to_catalogue(writer.unhashed(), id, hit)?;
     writer.set(Family::Hits, family::hit(id), Some(hit.encode_to_vec()))
 }
@@ -286,7 +347,7 @@ pub(crate) fn follow_owner(
     Ok(())
 }
 
-/// Removes the hits on one alert, with reports and conversations. `label` is the alert's last one.
+/// Removes the hits on one alert, with reports and conversations, and the texts of its findings. `label` is the alert's last one.
 pub(crate) fn remove_of_alert(
     writer: &mut Writer<'_>,
     alert: AlertId,
@@ -298,7 +359,7 @@ pub(crate) fn remove_of_alert(
             remove(writer, id, label)?;
         }
     }
-    Ok(())
+    findings::forget_subject(writer, alert)
 }
 
 pub(super) fn ids_of_alert(view: &dyn View, alert: AlertId) -> Result<Vec<AlertId>, ViewError> {
@@ -309,6 +370,7 @@ pub(crate) fn remove(writer: &mut Writer<'_>, id: AlertId, label: Option<&Label>
     let Some(hit) = read_hit(writer.view(), id)? else { return Ok(()) };
     set_unanswered(writer, id, &hit, label, false)?;
     catalogue::note_hit(writer.unhashed(), id, &hit, label, false)?;
+    list_documents(writer, id, &hit, false)?;
     outbox::remove(writer, id)?;
     HitStatus::change(writer, id, |status| *status = HitStatus::default())?;
     writer.set(Family::Hits, family::hit(id), None)?;

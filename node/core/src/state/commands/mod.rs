@@ -7,6 +7,8 @@ pub(super) mod hit_notices;
 pub(super) mod hit_status;
 pub(super) mod hits;
 pub(super) mod links;
+pub(super) mod notice_messages;
+mod notices_of_version_5;
 pub(super) mod policy;
 pub(super) mod purge;
 pub(super) mod received;

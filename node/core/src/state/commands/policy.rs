@@ -2,7 +2,7 @@
 
 use prost::Message;
 
-use super::{purge, received};
+use super::{hit_notices, purge, received};
 use crate::{
     alert::{
         AlertId, Role, RuleSet, received_systems,
@@ -67,6 +67,7 @@ pub(crate) fn put_agreement(step: &mut Context<'_, '_>, agreement: &[u8], expect
         // An older release drops these fields when it decodes the command.
         (agreement.received, agreement.purge_within) = (None, None);
     }
+    hit_notices::follow_terms(step, &agreement)?;
     store_agreement(step, agreement, expected_version)
 }
 

@@ -27,6 +27,7 @@ use crate::{
         erasures::{Erasure, note_labels},
         exchange::{erasure, mirror, record},
         family::{Due, Family, Hanging, sys},
+        findings,
         level::{DUE_FIRST_LEVEL, read_command_level},
         register::{self, ends},
         restrictions,
@@ -216,6 +217,9 @@ impl Context<'_, '_> {
         if due == Due::PurgeHit {
             return Ok(hits::remove(self.writer, id, None)?);
         }
+        if due == Due::PurgeFinding {
+            return Ok(findings::purge(self.writer, id)?);
+        }
         // The end of a restriction must not disclose an alert that expired under it.
         if due == Due::Restriction && self.expire_overdue(&[id])? {
             return Ok(());
@@ -227,7 +231,7 @@ impl Context<'_, '_> {
         }
         let Some(loaded) = alerts::load(self.writer, id)? else { return Ok(blocks::forget(self.writer, id)?) };
         match due {
-            Due::PurgeHit => {}
+            Due::PurgeHit | Due::PurgeFinding => {}
             Due::Expire if transition(loaded.state(), Step::Expire).is_ok() => {
                 self.end(id, loaded, pb::AlertState::Expired, "expired", "", "expire")?;
             }

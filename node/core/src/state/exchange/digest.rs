@@ -119,7 +119,7 @@ impl Held {
                 && delivery.delivered.is_some_and(|it| it.0 == id.to_string())
             {
                 let (mut hit, status) = (read_hit(view, id)?.unwrap_or_default(), HitStatus::read(view, id)?);
-                hit.conversation.retain(|message| !crate::state::commands::hit_notices::is_local(message));
+                hit.conversation.retain(|message| !crate::state::commands::notice_messages::is_local(message));
                 let mut entry = Entry::of_hit(&hit);
                 entry.version += (status.purged_ms.len() + status.notices.skipped_ms.len()) as u64;
                 held.entries.insert(id, entry);

@@ -16,6 +16,7 @@ use crate::{
             hit_notices,
             hit_status::{self, HitStatus},
             hits,
+            notice_messages::{is_notice, is_same_message},
         },
         context::{Applied, Context, check_length, undecodable},
         family::{self, Family},
@@ -195,9 +196,8 @@ pub(super) fn sync(step: &mut Context<'_, '_>, id: AlertId, sync: HitSync) -> Ap
     let has_notices = hit_notices::is_enabled(step.writer.view())?;
     for message in messages {
         let message = pb::HitMessage::decode(message.as_slice()).map_err(undecodable)?;
-        if !before.conversation.contains(&message) {
-            let list =
-                if has_notices && hit_notices::is_notice(&message) { &mut notices } else { &mut hit.conversation };
+        if !before.conversation.iter().any(|it| is_same_message(it, &message)) {
+            let list = if has_notices && is_notice(&message) { &mut notices } else { &mut hit.conversation };
             list.push(message);
         }
     }

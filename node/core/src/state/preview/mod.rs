@@ -12,11 +12,12 @@ use super::{
     catalogue::count_alerts,
     command::{Answer, Batch, Command, Proposal},
     commands::additions::IMPORTED,
-    read_label, read_rules, read_version,
+    hit_subject, read_hit, read_label, read_rules, read_version,
     runs::undo::UNDO,
 };
 use crate::{
     alert::{AlertId, Label, Partition, Role, Sight, Viewer, subject_name},
+    limits::PAGE_RECORDS_MAX,
     pb,
     search::{Normalisers, subject_keys::SubjectKeys},
 };
@@ -110,8 +111,14 @@ pub fn preview<'a>(
         if is_policy { it.partition == Partition::Open } else { viewer.owns(it) || viewer.sight(it) != Sight::Hidden }
     };
     let (mut counts, mut subjects, mut moved) = (Counts::default(), Vec::new(), BTreeMap::new());
-    let mut feed = FeedEntries::after(&after, revision)?;
+    let (mut feed, mut open_hits) = (FeedEntries::after(&after, revision)?, Vec::new());
     while let Some((_, entry)) = feed.next_entry()? {
+        if let Change::Hit { id } = entry.change
+            && is_policy
+            && open_hits.len() < PAGE_RECORDS_MAX
+        {
+            open_hits.extend(open_hit(&after, id)?);
+        }
         let Change::Alert { id, version, before, after: Some(label) } = entry.change else { continue };
         moved.entry(id).or_insert((before, label)).1 = label;
         let (effect, label) = (Effect::of(&after, id, version)?, read_label(&after, before.unwrap_or(label))?);
@@ -154,7 +161,17 @@ pub fn preview<'a>(
         disclosed: reach.disclosed,
         audiences: reach.by_audience.into_values().collect(),
         subjects,
+        open_hits,
         omits_covert: is_policy && audiences.may_change_covert,
     };
     Ok(Preview { answers: applied.answers.concat(), effect, after })
+}
+
+/// A hit as the role `policy` may know it. `None` if it is on a covert version.
+fn open_hit(view: &dyn View, id: AlertId) -> Result<Option<pb::Hit>, ViewError> {
+    let Some(hit) = read_hit(view, id)? else { return Ok(None) };
+    let Some(seen) = read_version(view, hit_subject(&hit.alert_id), hit.version_seen)? else { return Ok(None) };
+    let pb::Hit { id, outcome, reported_by, reporting_authority, reported_at, .. } = hit;
+    let hit = pb::Hit { id, outcome, reported_by, reporting_authority, reported_at, ..Default::default() };
+    Ok((read_label(view, seen.header.label)?.partition == Partition::Open).then_some(hit))
 }

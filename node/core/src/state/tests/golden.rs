@@ -135,6 +135,8 @@ fn commands() -> Vec<Command> {
             })
             .into(),
         ),
+        Command::Site(SiteCommand::ReportFinding { finding: vec![1, 2] }.into()),
+        Command::Site(SiteCommand::CloseFinding { id, by: text("a"), note: note() }.into()),
         prepared(&Store::new()),
         Command::Group { commands: vec![Command::Import { id, alert: vec![1, 2], line_hash: 3 }] },
         Command::AcceptAuditGap { hash: [7; 32], acceptance: vec![1, 2] },
@@ -159,6 +161,7 @@ fn commands() -> Vec<Command> {
         prepared(&Store::with_decisions()),
         Command::AwaitLoad,
         Command::DoubtHash,
+        Command::AcknowledgeNotices { id, notice_ids: vec![300], message: Some(vec![1, 2]) },
     ]
 }
 

@@ -7,6 +7,7 @@ mod decisions;
 mod due;
 mod erasures;
 mod feed;
+mod findings;
 mod followed;
 mod golden;
 mod hit_notices;

@@ -12,7 +12,7 @@ mod patterns;
 mod scan;
 mod words;
 
-use std::{cmp::Reverse, rc::Rc};
+use std::{cmp::Reverse, ops::RangeInclusive, rc::Rc};
 
 use alert_proto::Grade;
 
@@ -20,13 +20,14 @@ use self::{
     dates::Days,
     filter::{ByWord, Filter},
     keys::Lookup,
+    marks::Mark,
     patterns::Indexed,
 };
 use crate::{
     pb,
     search::{
         index::{key::Tail, name_entry::Origin},
-        names::{ALL_ALERTS, word::frequency_key},
+        names::{ALL_ALERTS, segment::Day, word::frequency_key},
         normalise::name::Token,
         score::{
             date::DateMatch,
@@ -66,6 +67,26 @@ impl Plan {
             filter,
         }
     }
+
+    /// The dates under which every name is considered.
+    pub(in crate::search) fn exact_days(&self) -> &[Day] {
+        &self.days.exact
+    }
+
+    /// Under any other date, a name is considered only if one of its words has one of these keys.
+    pub(in crate::search) fn leading_keys(&self) -> impl Iterator<Item = u64> {
+        self.lookups.iter().filter(|it| it.mark.is(Mark::ANCHOR | Mark::HALF | Mark::CLOSE)).map(|it| it.key)
+    }
+
+    /// The other dates that a candidate can have. A name under a conflicting date is normally only counted.
+    pub(in crate::search) fn days_shown(&self, scorer: &Scorer<'_>) -> &[RangeInclusive<Day>] {
+        if shows_all(scorer) { &[Day::ALL] } else { &self.days.near }
+    }
+}
+
+/// True if likely namesakes are candidates too.
+fn shows_all(scorer: &Scorer<'_>) -> bool {
+    scorer.query.with_coincidences || scorer.profile.coincidence_ppm_max == 0
 }
 
 /// An alert that matches, with its best name.
@@ -89,7 +110,7 @@ pub struct Described {
 /// Every visible alert that matches, best first.
 pub fn search<'s>(session: &mut Session<'s>, scorer: &Scorer<'_>) -> Result<Vec<Person<'s>>, ViewError> {
     let (query, profile) = (scorer.query, scorer.profile);
-    let shows_all = query.with_coincidences || profile.coincidence_ppm_max == 0;
+    let shows_all = shows_all(scorer);
     let (plan, mut persons) = (Plan::new(scorer), Vec::new());
     for pattern in patterns::gather(session, &plan, scorer)? {
         let tokens: ByWord<Token> =
