@@ -8,7 +8,6 @@ use alert_cluster_config::{
 };
 use alert_proto::{OlderData, TraceContext, Unary, v1 as pb};
 use futures::{FutureExt, future::BoxFuture};
-use metrics::{counter, histogram};
 use tokio::time::timeout;
 use tracing::{Instrument, field, info_span};
 
@@ -21,7 +20,7 @@ use crate::{
     certificates::{Certificates, Reloader},
     error::Error,
     gaps::Gaps,
-    limits, metric,
+    limits,
     routing::{NodeView, Routing, TopologyView, Watcher},
     session::{Demand, Session},
 };
@@ -396,10 +395,8 @@ impl AlertClient {
         let result =
             call::run(&self.shared.routing, &self.shared.budgets, manner, shared).instrument(span.clone()).await;
         drop(issued);
-        let outcome = result.as_ref().err().map_or("ok", |error| error.code.as_str());
-        span.record("outcome", outcome);
-        counter!(metric::CALLS, "method" => shape.method, "outcome" => outcome.to_owned()).increment(1);
-        histogram!(metric::CALL_SECONDS, "method" => shape.method).record(started.elapsed().as_secs_f64());
+        span.record("outcome", call::outcome(result.as_ref().err()));
+        shape.metrics.record_call(result.as_ref().err(), started.elapsed());
         match result {
             Ok(answer) => {
                 self.note_gaps(&answer.gaps, (shape.answer_context)(&answer));

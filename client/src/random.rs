@@ -19,7 +19,8 @@ impl Random {
 
     /// A new `search_id`.
     pub fn search_id(&self) -> String {
-        uuid::Builder::from_random_bytes(self.bytes()).into_uuid().to_string()
+        let id = uuid::Builder::from_random_bytes(self.bytes()).into_uuid();
+        id.hyphenated().encode_lower(&mut uuid::Uuid::encode_buffer()).to_owned()
     }
 
     /// `time` times a factor out of `range`.

@@ -3,7 +3,6 @@
 use std::{future::poll_fn, sync::Arc, task::Poll, time::Duration};
 
 use futures::{FutureExt, future::BoxFuture};
-use metrics::counter;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
 use super::{AnyAnswer, AnyCall, Kind, erased::Shape};
@@ -11,7 +10,7 @@ use crate::{
     call::Headers,
     codes,
     error::Error,
-    limits, metric,
+    limits,
     multiplex::{Connection, Outcome},
     routing::{Expected, Node, Routing, Trouble},
 };
@@ -28,7 +27,7 @@ pub(super) enum Cause {
 }
 
 impl Cause {
-    const fn name(self) -> &'static str {
+    pub const fn name(self) -> &'static str {
         match self {
             Self::First => "first",
             Self::Retry => "retry",
@@ -75,7 +74,7 @@ pub(super) async fn attempt(
     terms: Terms,
 ) -> Done {
     let shape = request.shape();
-    counter!(metric::ATTEMPTS, "method" => shape.method, "cause" => cause.name()).increment(1);
+    shape.metrics.record_attempt(cause);
     let began = terms.began;
     let timed = matches!(shape.kind, Kind::Read) && !terms.is_bound;
     let under_way = node.begin().timed(terms.expected.filter(|_| timed));

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use tonic::{Status, transport::Channel};
 
-use super::{Call, Headers, Kind};
+use super::{Call, Headers, Kind, keys::MetricKeys};
 
 /// The [`Call::Answer`] of some call.
 pub(crate) struct AnyAnswer {
@@ -24,6 +24,7 @@ pub(crate) struct Shape {
     pub kind: Kind,
     pub is_large: bool,
     pub is_scan: bool,
+    pub metrics: &'static MetricKeys,
     pub answer_context: fn(&AnyAnswer) -> Option<&pb::AnswerContext>,
 }
 
@@ -54,6 +55,7 @@ impl<C: Call> AnyCall for C {
             kind: C::KIND,
             is_large: C::IS_LARGE,
             is_scan: C::IS_SCAN,
+            metrics: const { &MetricKeys::of::<C>() },
             answer_context: |answer| C::answer_context(answer.message.downcast_ref()?),
         }
     }

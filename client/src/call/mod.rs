@@ -4,6 +4,7 @@ mod attempt;
 mod budget;
 mod context;
 mod erased;
+mod keys;
 mod reports;
 mod request_ids;
 mod run;
@@ -19,6 +20,7 @@ pub use self::context::CallDefaults;
 pub(crate) use self::{
     context::{await_own_writes, fill_context, fill_read, takes_old},
     erased::{AnyAnswer, AnyCall, answer_of},
+    keys::outcome,
     reports::UnsettledReports,
     request_ids::RequestIds,
     run::{Budgets, Manner, backoff, find_cluster, run},
@@ -149,8 +151,12 @@ macro_rules! calls {
                 ///
                 /// # Errors
                 /// [`Error`](crate::Error) if the call was rejected or no node responded before the deadline.
-                pub async fn $method(&self, request: alert_proto::v1::$request) -> Result<alert_proto::v1::$answer, $crate::Error> {
-                    $crate::call::calls!(@send $kind self request).await
+                pub fn $method(
+                    &self,
+                    request: alert_proto::v1::$request,
+                ) -> impl Future<Output = Result<alert_proto::v1::$answer, $crate::Error>> + Send {
+                    // No `async fn`, whose future would keep room for the request.
+                    $crate::call::calls!(@send $kind self request)
                 }
             )*
         }
