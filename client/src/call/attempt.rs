@@ -2,16 +2,18 @@
 
 use std::{future::poll_fn, sync::Arc, task::Poll, time::Duration};
 
-use futures::{FutureExt, future::BoxFuture};
 use tokio::time::{Instant, sleep_until, timeout_at};
 
-use super::{AnyAnswer, AnyCall, Kind, erased::Shape};
+use super::{
+    AnyAnswer, AnyCall, Kind,
+    erased::Shape,
+    response::{Outgoing, Response},
+};
 use crate::{
     call::Headers,
     codes,
     error::Error,
     limits,
-    multiplex::{Connection, Outcome},
     routing::{Expected, Node, Routing, Trouble},
 };
 
@@ -45,7 +47,7 @@ pub(super) struct Done {
     /// The answer is one that another node may better.
     pub is_doubtful: bool,
     /// The response to an attempt that timed out or whose leader was replaced. It may still arrive.
-    pub late: Option<BoxFuture<'static, Result<AnyAnswer, Error>>>,
+    pub late: Option<Box<Response>>,
 }
 
 /// Until when an attempt may take, and what ends it sooner.
@@ -79,8 +81,10 @@ pub(super) async fn attempt(
     let timed = matches!(shape.kind, Kind::Read) && !terms.is_bound;
     let under_way = node.begin().timed(terms.expected.filter(|_| timed));
     let connection = if shape.is_large { node.bulk_connection() } else { node.connection() };
-    let mut response = send(connection, request, terms.deadline, terms.headers.clone(), terms.needs_metadata).boxed();
+    let Terms { deadline, headers, needs_metadata, .. } = terms;
+    let mut response = Outgoing { connection, request, deadline, headers, needs_metadata }.send();
     let time = terms.until.saturating_duration_since(began);
+    // Every call has room for this future, so the waits that a search never needs are boxed when they begin.
     let overdue = async {
         if let Some(at) = terms.polled_at.filter(|_| shape.path.is_some()) {
             poll_fn(|_| if Instant::now() < at { Poll::Pending } else { Poll::Ready(()) }).await;
@@ -88,20 +92,21 @@ pub(super) async fn attempt(
         match shape.path {
             Some(_) => sleep_until(terms.until).await,
             // A second copy of a large response would only slow the first one down.
-            None => drop(timeout_at(terms.deadline, node.received.stalled(time + limits::ATTEMPT_GRACE)).await),
+            None => drop(Box::pin(timeout_at(deadline, node.received.stalled(time + limits::ATTEMPT_GRACE))).await),
         }
     };
+    let moved = async { Box::pin(moved_away(routing, node.address())).await };
     let mut late = None;
     let result = tokio::select! {
         biased;
         result = &mut response => result,
         () = overdue => {
-            late = Some(response);
+            late = Some(Box::new(response));
             Err(Error::attempt_timeout(time))
         }
         () = node.lost(), if !terms.is_bound && shape.kind != Kind::Admin => Err(Error::node_lost()),
-        () = moved_away(routing, node.address()), if shape.kind == Kind::Write && !terms.is_bound => {
-            late = Some(response);
+        () = moved, if shape.kind == Kind::Write && !terms.is_bound => {
+            late = Some(Box::new(response));
             Err(Error::leader_moved())
         }
     };
@@ -141,38 +146,6 @@ pub(super) async fn attempt(
 pub(super) fn is_final(routing: &Routing, shape: Shape, answer: &AnyAnswer) -> bool {
     (shape.answer_context)(answer).is_none_or(|context| {
         routing.check_answer(context).is_ok() && !(shape.kind == Kind::Read && routing.is_doubtful(context))
-    })
-}
-
-/// Sends the request on the connection's stream if that is open and carries it, and otherwise as a unary call.
-async fn send(
-    connection: Arc<Connection>,
-    request: Arc<dyn AnyCall>,
-    deadline: Instant,
-    headers: Headers,
-    needs_metadata: bool,
-) -> Result<AnyAnswer, Error> {
-    if !needs_metadata && let Some(call) = connection.submit(&*request, deadline, headers.trace) {
-        match call.await {
-            Outcome::Response(bytes) => {
-                return request.decode_answer(bytes).map_err(|status| Error::from_status(&status));
-            }
-            Outcome::Failed(error) => return Err(error),
-            Outcome::NotSent => {}
-        }
-    }
-    let may_multiplex = !needs_metadata && request.shape().path.is_some();
-    let time = deadline.saturating_duration_since(Instant::now());
-    let result = request.send_once(connection.channel(), time, headers).await;
-    // Only a node sends details.
-    let has_responded = result.as_ref().err().is_none_or(|status| !status.details().is_empty());
-    if may_multiplex && has_responded {
-        connection.start_stream();
-    }
-    result.map_err(|status| match status.code() {
-        // Connections keep the time that the node is told, and end the call in these words.
-        tonic::Code::Cancelled if Instant::now() >= deadline => Error::attempt_timeout(time),
-        _ => Error::from_status(&status),
     })
 }
 

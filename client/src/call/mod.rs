@@ -7,7 +7,9 @@ mod erased;
 mod keys;
 mod reports;
 mod request_ids;
+mod response;
 mod run;
+mod running;
 mod unary;
 
 use std::{future::Future, sync::Arc, time::Duration};

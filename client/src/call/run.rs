@@ -6,11 +6,11 @@
 //! cannot have taken effect. A timeout starts another attempt, but the late response still counts. All calls of a client
 //! share the retry and hedge budgets.
 
-use std::{future::poll_fn, ops::ControlFlow, sync::Arc, task::Poll, time::Duration};
+use std::{future::poll_fn, ops::ControlFlow, pin::pin, sync::Arc, time::Duration};
 
 use alert_base::mutants::Mutant;
 use alert_proto::v1 as pb;
-use futures::{FutureExt, future::BoxFuture};
+use futures::future::OptionFuture;
 use metrics::counter;
 use tokio::time::{Instant, sleep_until};
 use tracing::{Span, debug};
@@ -20,6 +20,7 @@ use super::{
     attempt::{Cause, Done, Terms, attempt, is_final},
     budget::Budget,
     erased::Shape,
+    running::{Running, poll_any},
 };
 use crate::{
     call::Headers,
@@ -59,14 +60,15 @@ pub(crate) struct Manner<'a> {
 }
 
 /// Sends `request` until it is answered, refused for good, or out of time.
-pub(crate) async fn run(
-    routing: &Routing,
-    budgets: &Budgets,
-    manner: Manner<'_>,
+pub(crate) fn run<'a>(
+    routing: &'a Routing,
+    budgets: &'a Budgets,
+    manner: Manner<'a>,
     request: Arc<dyn AnyCall>,
-) -> Result<AnyAnswer, Error> {
-    let only_node = manner.only_node;
-    Attempts::new(routing, budgets, manner).run(request).await.map_err(|error| routing.explain(error, only_node))
+) -> impl Future<Output = Result<AnyAnswer, Error>> {
+    // No `async fn`, whose future would keep room for its arguments beside their copies.
+    let mut attempts = Attempts::new(routing, budgets, manner);
+    async move { attempts.run(request).await.map_err(|error| routing.explain(error, attempts.manner.only_node)) }
 }
 
 /// With a cluster's name configured, nothing is sent before a node of it has answered. A node that the caller names
@@ -119,20 +121,6 @@ struct Attempts<'a> {
     expected: Option<Expected>,
 }
 
-/// Removes the next future that ends. It polls all of them, which is cheapest for the one or two that a call has.
-async fn next_of<T>(futures: &mut Vec<BoxFuture<'_, T>>) -> T {
-    poll_fn(|context| {
-        for at in 0..futures.len() {
-            if let Poll::Ready(output) = futures[at].poll_unpin(context) {
-                drop(futures.remove(at));
-                return Poll::Ready(output);
-            }
-        }
-        Poll::Pending
-    })
-    .await
-}
-
 /// What to do after a failed attempt.
 enum Next {
     GiveUp,
@@ -168,7 +156,7 @@ impl<'a> Attempts<'a> {
         }
     }
 
-    async fn run(mut self, request: Arc<dyn AnyCall>) -> Result<AnyAnswer, Error> {
+    async fn run(&mut self, request: Arc<dyn AnyCall>) -> Result<AnyAnswer, Error> {
         let shape = request.shape();
         let (limit, is_bound) = (self.manner.limit, self.manner.only_node.is_some());
         // An operator who names a node means that node, also before it belongs to any cluster.
@@ -198,7 +186,8 @@ impl<'a> Attempts<'a> {
     /// Keeps an answer that another node may better in `doubtful`, and asks that other node.
     async fn all(&mut self, request: Arc<dyn AnyCall>, doubtful: &mut Option<AnyAnswer>) -> Result<AnyAnswer, Error> {
         let shape = request.shape();
-        let (mut running, mut late) = (Vec::new(), Vec::new());
+        let slot = pin!(None);
+        let (mut running, mut late) = (Running::new(slot), Vec::new());
         let called_at = self.deadline - self.manner.limit;
         let mut next = Some(Launch { at: called_at, cause: Cause::First, costs_budget: false });
         let mut hedge_at = None;
@@ -230,19 +219,19 @@ impl<'a> Attempts<'a> {
             let wake_at = [next.map(|launch| launch.at), older_at, hedge_at].into_iter().flatten().min();
             tokio::select! {
                 biased;
-                result = next_of(&mut late) => {
+                result = poll_fn(|context| poll_any(&mut late, context)) => {
                     if let Ok(answer) = result && is_final(self.routing, shape, &answer) {
                         return Ok(answer);
                     }
                 }
-                mut done = next_of(&mut running) => {
+                mut done = running.next() => {
                     late.extend(done.late.take());
                     match self.conclude(shape, done, running.is_empty(), doubtful) {
                         ControlFlow::Break(result) => return result,
                         ControlFlow::Continue(launch) => next = launch,
                     }
                 }
-                () = sleep_until(wake_at.unwrap_or(self.deadline)), if wake_at.is_some() => {
+                Some(()) = OptionFuture::from(wake_at.map(sleep_until)) => {
                     if older_at == wake_at {
                         if let Some(answer) = doubtful.take() {
                             return Ok(answer);
@@ -359,7 +348,7 @@ impl<'a> Attempts<'a> {
         cause: Cause,
         now: Instant,
         polled_at: Option<Instant>,
-    ) -> BoxFuture<'a, Done> {
+    ) -> impl Future<Output = Done> + use<'a> {
         let shape = request.shape();
         self.count += 1;
         self.tried.push(node.clone());
@@ -392,7 +381,7 @@ impl<'a> Attempts<'a> {
             headers: self.manner.headers.clone(),
             needs_metadata: self.manner.needs_metadata,
         };
-        Box::pin(attempt(self.routing, node, request, cause, terms))
+        attempt(self.routing, node, request, cause, terms)
     }
 
     fn hedge_at(&self, node: &Node, now: Instant) -> Option<Instant> {
