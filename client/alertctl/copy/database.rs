@@ -9,7 +9,7 @@ use std::{
 
 use alert_base::time::{iso_text, to_ms};
 use alert_client::{
-    copy::{State, Status, Storage},
+    copy::{State, Status},
     json, pb, present,
 };
 use rusqlite::{Connection, OpenFlags, params};
@@ -23,14 +23,14 @@ const BUSY_TIMEOUT: Duration = Duration::from_secs(5);
 /// The same for a reader that has outlasted [`BUSY_TIMEOUT`].
 const RETRY_TIMEOUT: Duration = Duration::from_millis(100);
 
-/// Rows that are written together, because compiling a statement costs as much as running it.
-const ROWS_PER_WRITE: usize = 256;
+/// The journal is moved into the file once it has this many rows and commits, which is about a thousand pages.
+const CHECKPOINT_WRITES: usize = 256;
 
 const DELETE: &str = "DELETE FROM stored_alerts WHERE id = ?1";
 
 /// A row of `stored_alerts`.
-struct Row {
-    id: String,
+pub struct Row {
+    pub id: String,
     version: i64,
     state: String,
     category: String,
@@ -38,10 +38,26 @@ struct Row {
     record: String,
 }
 
+impl Row {
+    pub fn new(id: &str, record: &pb::AlertRecord) -> Self {
+        let (info, alert) = record.info.as_ref().zip(record.alert.as_ref()).expect("the loop checks each record");
+        let category = alert.core.as_ref().and_then(|core| core.category.as_ref()).map_or("", |code| &code.value);
+        Self {
+            id: id.into(),
+            version: i64::try_from(info.version).unwrap_or(i64::MAX),
+            state: state_name(info.state()),
+            category: category.into(),
+            subject: present::subject(alert),
+            record: json::to_string(record),
+        }
+    }
+}
+
+/// The methods that [`super::writer::Writer`] calls follow [`alert_client::copy::Storage`].
 pub struct Database {
     connection: Connection,
-    /// Put in the open transaction, and not yet written.
-    rows: Vec<Row>,
+    /// Rows and commits since the last checkpoint.
+    journal_writes: usize,
     path: PathBuf,
     page_bytes: i64,
     /// The file or its journal may still hold alerts that were deleted or replaced.
@@ -87,12 +103,12 @@ impl Database {
         // Deleted alerts are overwritten, and no temporary file holds any. Small pages keep each row's padding small.
         connection.execute_batch(
             "PRAGMA page_size = 512; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA secure_delete = ON;
-             PRAGMA temp_store = MEMORY",
+             PRAGMA temp_store = MEMORY; PRAGMA wal_autocheckpoint = 0",
         )?;
         let page_bytes = connection.query_row("PRAGMA page_size", [], |row| row.get(0))?;
         let mut database = Self {
             connection,
-            rows: Vec::new(),
+            journal_writes: 0,
             path: path.to_owned(),
             page_bytes,
             has_traces: true,
@@ -121,18 +137,29 @@ impl Database {
         Ok(self.connection.execute("UPDATE stored_status SET max_age_seconds = ?1", [seconds]).map(drop)?)
     }
 
-    fn write_rows(&mut self) -> Result<(), Failure> {
-        if self.rows.is_empty() {
-            return Ok(());
+    pub fn put(&mut self, rows: Vec<Row>) -> Result<(), Failure> {
+        // Each row would be committed on its own if `begin` has failed, or if SQLite has rolled back after an error.
+        if self.connection.is_autocommit() {
+            return Err(Failure::failed("failed to update the copy's database: its transaction has ended"));
         }
+        self.journal_writes += rows.len();
         let mut delete = self.connection.prepare(DELETE)?;
         let mut insert =
             self.connection.prepare("INSERT INTO stored_alerts VALUES (?1, ?2, ?3, ?4, zeroblob(?5), ?6, ?7)")?;
-        for Row { id, version, state, category, subject, record } in self.rows.drain(..) {
+        for Row { id, version, state, category, subject, record } in rows {
             self.has_traces |= delete.execute([&id])? > 0;
             insert.execute(params![id, version, state, category, self.page_bytes, subject, record])?;
         }
         Ok(())
+    }
+
+    /// Does the work of SQLite's automatic checkpoint, which would delay the commit's return.
+    pub fn checkpoint(&mut self) {
+        if self.journal_writes >= CHECKPOINT_WRITES {
+            self.journal_writes = 0;
+            // As in SQLite, a failure is ignored: the journal is durable, and the next checkpoint tries again.
+            let _ = self.connection.query_row("PRAGMA wal_checkpoint(PASSIVE)", [], |_| Ok(()));
+        }
     }
 
     /// If a reader prevents it, the next commit or rollback tries again.
@@ -154,12 +181,8 @@ impl Database {
         let is_busy: bool = self.connection.query_row("PRAGMA wal_checkpoint(TRUNCATE)", [], |row| row.get(0))?;
         Ok(!is_busy)
     }
-}
 
-impl Storage for Database {
-    type Error = Failure;
-
-    async fn status(&mut self) -> Result<Status, Failure> {
+    pub fn status(&mut self) -> Result<Status, Failure> {
         let select =
             "SELECT state, as_of, purged_alerts, purged_hash, agreement, cluster, cursor, copy_id FROM stored_status";
         let mut status = Status::default();
@@ -173,38 +196,22 @@ impl Storage for Database {
         Ok(status)
     }
 
-    async fn begin(&mut self) -> Result<(), Failure> {
+    pub fn begin(&mut self) -> Result<(), Failure> {
         Ok(self.connection.execute_batch("BEGIN IMMEDIATE")?)
     }
 
-    async fn put(&mut self, id: &str, record: &pb::AlertRecord) -> Result<(), Failure> {
-        let (info, alert) = record.info.as_ref().zip(record.alert.as_ref()).expect("the loop checks each record");
-        let category = alert.core.as_ref().and_then(|core| core.category.as_ref()).map_or("", |code| &code.value);
-        self.rows.push(Row {
-            id: id.into(),
-            version: i64::try_from(info.version).unwrap_or(i64::MAX),
-            state: state_name(info.state()),
-            category: category.into(),
-            subject: present::subject(alert),
-            record: json::to_string(record),
-        });
-        if self.rows.len() < ROWS_PER_WRITE { Ok(()) } else { self.write_rows() }
-    }
-
-    async fn remove(&mut self, id: &str) -> Result<(), Failure> {
-        self.rows.retain(|row| row.id != id);
+    pub fn remove(&mut self, id: &str) -> Result<(), Failure> {
         self.has_traces |= self.connection.execute(DELETE, [id])? > 0;
         Ok(())
     }
 
-    async fn clear(&mut self) -> Result<(), Failure> {
-        self.rows.clear();
+    pub fn clear(&mut self) -> Result<(), Failure> {
         self.has_traces = true;
         Ok(self.connection.execute_batch("DELETE FROM stored_alerts")?)
     }
 
-    async fn commit(&mut self, status: &Status) -> Result<(), Failure> {
-        self.write_rows()?;
+    pub fn commit(&mut self, status: &Status) -> Result<(), Failure> {
+        self.journal_writes += 1;
         self.connection.execute(
             "UPDATE stored_status SET state = ?1, as_of = ?2, purged_alerts = ?3, purged_hash = ?4, agreement = ?5,
                  cluster = ?6, cursor = ?7, copy_id = ?8",
@@ -223,8 +230,7 @@ impl Storage for Database {
         self.remove_traces()
     }
 
-    async fn rollback(&mut self) -> Result<(), Failure> {
-        self.rows.clear();
+    pub fn rollback(&mut self) -> Result<(), Failure> {
         if !self.connection.is_autocommit() {
             self.connection.execute_batch("ROLLBACK")?;
         }
@@ -232,8 +238,7 @@ impl Storage for Database {
     }
 
     /// BLAKE3 of the column `record`, ordered by id, with a line feed after each.
-    async fn digest(&mut self) -> Result<(u64, String), Failure> {
-        self.write_rows()?;
+    pub fn digest(&mut self) -> Result<(u64, String), Failure> {
         let (mut hasher, mut count) = (blake3::Hasher::new(), 0);
         let mut select = self.connection.prepare("SELECT record FROM stored_alerts ORDER BY id")?;
         for record in select.query_map([], |row| row.get::<_, String>(0))? {
@@ -244,8 +249,8 @@ impl Storage for Database {
     }
 
     /// Rewrites the file without deleted rows, and empties the journal.
-    async fn scrub(&mut self) -> Result<Option<String>, Failure> {
-        let count = self.status().await?.purged_alerts;
+    pub fn scrub(&mut self) -> Result<Option<String>, Failure> {
+        let count = self.status()?.purged_alerts;
         self.connection.execute_batch("VACUUM")?;
         let statement =
             format!("alertctl copy deleted {count} alerts, rewrote the database file and truncated its journal.");
@@ -255,7 +260,9 @@ impl Storage for Database {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use alert_client::copy::Storage;
+
+    use super::{super::writer::Writer, *};
 
     fn names_in_files(path: &Path) -> std::collections::BTreeSet<usize> {
         let bytes = ["db", "db-wal"].map(|suffix| std::fs::read(path.with_extension(suffix)).unwrap()).concat();
@@ -266,7 +273,9 @@ mod tests {
     async fn no_part_of_a_removed_alert_stays_in_the_files() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("copy.db");
-        let (mut database, mut held) = (Database::open(&path, "a").unwrap(), Vec::new());
+        let database = Database::open(&path, "a").unwrap();
+        assert_eq!(database.page_bytes, 512);
+        let (mut database, mut held) = (Writer::start(database).unwrap(), Vec::new());
         database.begin().await.unwrap();
         for number in 0..6000_usize {
             let alert =
@@ -279,7 +288,7 @@ mod tests {
             }
         }
         database.commit(&Status::default()).await.unwrap();
-        assert_eq!((database.page_bytes, names_in_files(&path)), (512, held.into_iter().collect()));
+        assert_eq!(names_in_files(&path), std::collections::BTreeSet::from_iter(held));
     }
 
     #[tokio::test]
@@ -292,7 +301,7 @@ mod tests {
         let fill = "INSERT INTO status VALUES (1, 'a', 'dev', 'current', x'07', '2020-01-01T00:00:00Z', 0, '');
                     INSERT INTO stored_alerts VALUES ('id', 2, 'active', 'arrest', 'Name', '{}')";
         reader.execute_batch(fill).unwrap();
-        let mut database = Database::open(&path, "a").unwrap();
+        let mut database = Writer::start(Database::open(&path, "a").unwrap()).unwrap();
         let query = "SELECT status.state || ' ' || subject || record FROM status, alerts";
         let shown = || reader.query_row(query, [], |row| row.get::<_, String>(0)).unwrap();
         let (mut status, max_age) = (database.status().await.unwrap(), Duration::from_secs(900));

@@ -1,13 +1,14 @@
 //! `alertctl copy`: keeps a durable national copy in SQLite. docs/reads.md explains why the copy is exact.
 
 mod database;
+mod writer;
 
 use std::path::PathBuf;
 
 use alert_client::copy::{CopyError, End, Event, NationalCopy};
 use clap::Args;
 
-use self::database::Database;
+use self::{database::Database, writer::Writer};
 use crate::{
     App,
     exit::{Exit, Failure},
@@ -46,7 +47,7 @@ pub async fn run(app: &App, arguments: Copy) -> Result<Exit, Failure> {
     }
     let database = Database::open(&arguments.database, &app.client.defaults().agreement_id)?;
     arguments.max_age.map(|seconds| database.set_max_age(seconds)).transpose()?;
-    let mut copy = NationalCopy::new(app.client.clone(), database).on_event(|event| match event {
+    let mut copy = NationalCopy::new(app.client.clone(), Writer::start(database)?).on_event(|event| match event {
         Event::ScrubBlocked => say(BLOCKED),
         event => say(event),
     });
