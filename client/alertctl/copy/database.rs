@@ -100,9 +100,10 @@ impl Database {
         if !is_new && id != APPLICATION_ID {
             return Err(unusable(path, "is a database, but not one of `alertctl copy`; give another file"));
         }
-        // Deleted alerts are overwritten, and no temporary file holds any. Small pages keep each row's padding small.
+        // Deleted alerts are overwritten, and no temporary file holds any. Each row is padded with one page, so larger
+        // pages would take more disk, and smaller ones more system calls.
         connection.execute_batch(
-            "PRAGMA page_size = 512; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA secure_delete = ON;
+            "PRAGMA page_size = 1024; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA secure_delete = ON;
              PRAGMA temp_store = MEMORY; PRAGMA wal_autocheckpoint = 0",
         )?;
         let page_bytes = connection.query_row("PRAGMA page_size", [], |row| row.get(0))?;
@@ -274,7 +275,7 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("copy.db");
         let database = Database::open(&path, "a").unwrap();
-        assert_eq!(database.page_bytes, 512);
+        assert_eq!(database.page_bytes, 1024);
         let (mut database, mut held) = (Writer::start(database).unwrap(), Vec::new());
         database.begin().await.unwrap();
         for number in 0..6000_usize {
