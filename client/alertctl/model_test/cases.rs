@@ -20,6 +20,7 @@ fn line(list: ListId, reference: u8, name: usize) -> Content {
         category: Category::Locate,
         warrant: None,
         barriers: 0,
+        is_armed: false,
         phone: 0,
         start: None,
         end: None,
@@ -214,4 +215,26 @@ fn a_new_number_is_reported_again_when_the_erased_one_returns_beside_it() {
 fn another_source_may_list_a_second_case_beside_the_erased_number() {
     let erase = Step::Erase(Name { step: 1, reference: 4 });
     check([sync([line(OWN, 4, 0)]), erase, sync([line(RENAMED, 3, 0), line(RENAMED, 4, 0)])]);
+}
+
+#[test]
+fn a_further_number_is_no_difference_and_a_lost_one_is() {
+    let subject = |passport| Step::Edit(FIRST, Edit::Subject(Subject { name: 0, passport }));
+    check([Step::Put(line(OWN, 1, 0)), subject(Some(0)), subject(Some(1)), subject(None)]);
+}
+
+#[test]
+fn an_open_desk_learns_nothing_from_a_covert_version_or_its_erasure() {
+    let edit = |edit| Step::Edit(FIRST, edit);
+    let (covert, armed) = (edit(Edit::Category(Category::Covert)), edit(Edit::Armed(true)));
+    check([Step::Put(line(OWN, 1, 0)), covert, edit(Edit::Warrant(Some(1))), armed, Step::Erase(FIRST)]);
+}
+
+#[test]
+fn a_partner_is_told_when_it_loses_the_right_to_covert_alerts() {
+    let covert = Content { category: Category::Covert, ..line(RENAMED, 1, 1) };
+    let narrowed = Step::Agree(Reader::Germany, Terms { covert: false, ..Terms::GERMANY });
+    let (hidden, widened) =
+        (Step::Edit(FIRST, Edit::Category(Category::Covert)), Step::Agree(Reader::Germany, Terms::GERMANY));
+    check([Step::Put(line(OWN, 1, 0)), Step::Put(covert), hidden, narrowed, widened]);
 }

@@ -1,16 +1,22 @@
 //! Runs a sequence on the product and on the model, and compares them after each step.
 
-use std::{collections::BTreeSet, fmt};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+};
 
+use alert_core::pb;
 use futures::future::join_all;
 
 use super::{
     content::{Content, Reader, barrier},
     generate::Generator,
     model::Model,
+    notices::Hits,
     product::{Product, executor::block_on},
     step::{Name, Step, StepId},
     transcript,
+    watches::Watch,
 };
 
 pub const STEPS_PER_SEQUENCE: StepId = 12;
@@ -54,9 +60,10 @@ pub fn replay(steps: &[(StepId, Step)]) -> Result<usize, Failure> {
 fn run(mut next: impl FnMut(&Model) -> Option<(StepId, Step)>) -> Result<usize, Failure> {
     block_on(async {
         let (mut model, mut product, mut steps) = (Model::default(), Product::new(), Vec::new());
+        let mut held = Held::default();
         while let Some((id, step)) = next(&model) {
             transcript::take();
-            let result = run_step(&mut model, &mut product, id, &step).await;
+            let result = run_step(&mut model, &mut product, &mut held, id, &step).await;
             steps.push((id, step));
             if let Err(difference) = result {
                 return Err(Failure { steps, difference, output: transcript::take() });
@@ -69,7 +76,20 @@ fn run(mut next: impl FnMut(&Model) -> Option<(StepId, Step)>) -> Result<usize, 
     })
 }
 
-async fn run_step(model: &mut Model, product: &mut Product, id: StepId, step: &Step) -> Result<(), String> {
+/// What the readers hold from earlier steps.
+#[derive(Default)]
+struct Held {
+    hits: Hits,
+    watches: [Watch; Reader::ALL.len()],
+}
+
+async fn run_step(
+    model: &mut Model,
+    product: &mut Product,
+    held: &mut Held,
+    id: StepId,
+    step: &Step,
+) -> Result<(), String> {
     let outcome = product.run(id, step, model).await?;
     let expected = model.run(id, step, &product.undone)?;
     if model.is_undecided {
@@ -79,25 +99,37 @@ async fn run_step(model: &mut Model, product: &mut Product, id: StepId, step: &S
     for name in model.overdue().into_iter().filter(|name| product.has_expired(*name)) {
         model.expire(name);
     }
-    compare_searches(model, product).await?;
+    let candidates = compare_searches(model, product).await?;
     compare_copies(model, product).await?;
     if !expected.contains(&outcome) {
         return Err(format!("OUTCOME: the store says {outcome:?}, and the model {expected:?}"));
     }
-    Ok(())
+    held.hits.compare(model, product).await?;
+    for (reader, watch) in Reader::ALL.into_iter().zip(&mut held.watches) {
+        watch.compare(reader, model, product).await?;
+    }
+    held.hits.reply(id, product).await?;
+    held.hits.report(id, &candidates, model, product).await
 }
 
-fn name(product: &Product, reader: Reader, id: &str) -> Result<Name, String> {
+pub fn name(product: &Product, reader: Reader, id: &str) -> Result<Name, String> {
     product.name(id).ok_or_else(|| format!("LEAK: {reader:?} gets an alert that should not have been created"))
 }
 
-async fn compare_searches(model: &Model, product: &Product) -> Result<(), String> {
+/// Returns the candidates that each reader has found.
+async fn compare_searches(model: &Model, product: &Product) -> Result<BTreeMap<(Reader, Name), pb::Candidate>, String> {
+    let mut candidates = BTreeMap::new();
     let asked =
         Vec::from_iter(Reader::ALL.into_iter().flat_map(|reader| model.queries.iter().map(move |it| (reader, *it))));
     let searches = asked.iter().map(|(reader, query)| product.stations[*reader as usize].search(&product.node, *query));
     for (&(reader, query), answer) in asked.iter().zip(join_all(searches).await) {
         let answer = answer.map_err(|status| format!("the search failed: {status}"))?;
-        let found = answer.ids.iter().map(|id| name(product, reader, id)).collect::<Result<BTreeSet<_>, _>>()?;
+        let mut found = BTreeSet::new();
+        for candidate in answer.candidates {
+            let name = name(product, reader, &candidate.alert_id)?;
+            found.insert(name);
+            candidates.insert((reader, name), candidate);
+        }
         let expected = model.search(reader, query);
         if let Some(name) = found.difference(&expected).next() {
             return Err(format!("LEAK: {reader:?} searches for {query}, and finds {name}"));
@@ -115,7 +147,7 @@ async fn compare_searches(model: &Model, product: &Product) -> Result<(), String
             _ => {}
         }
     }
-    Ok(())
+    Ok(candidates)
 }
 
 async fn compare_copies(model: &Model, product: &mut Product) -> Result<(), String> {

@@ -115,6 +115,8 @@ pub struct Content {
     pub category: Category,
     pub warrant: Option<u8>,
     pub barriers: Barriers,
+    /// It has that warning marker.
+    pub is_armed: bool,
     /// The last digit of the owner's telephone number, which decides nothing.
     pub phone: u8,
     pub start: Option<Hour>,
@@ -139,7 +141,7 @@ impl Content {
     }
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Reader {
     /// The role `search`, for police checks.
     Officer,
@@ -209,6 +211,7 @@ impl fmt::Display for Content {
         write!(out, "{}/{}", self.key.list, self.key.reference)?;
         Query::all_for(self.subject).try_for_each(|it| write!(out, " {it}"))?;
         write!(out, " {}{}", self.category.code(), barrier::names(self.barriers))?;
+        out.write_str(if self.is_armed { " armed" } else { "" })?;
         let numbers = [
             ("warrant", self.warrant.map(u64::from)),
             ("phone", Some(self.phone.into())),

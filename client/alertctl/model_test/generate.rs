@@ -160,7 +160,8 @@ impl Generator {
             };
         }
         match self.random.random_range(0..10) {
-            0..3 => Edit::Phone((content.phone + 1) % 10),
+            0..2 => Edit::Phone((content.phone + 1) % 10),
+            2 => Edit::Armed(!content.is_armed),
             3..6 => Edit::Subject(self.any(SUBJECTS)),
             6..8 => Edit::Category(self.any(Category::ALL)),
             8 => Edit::Warrant(self.any([None, Some(1), Some(2)])),
@@ -184,6 +185,7 @@ impl Generator {
             category: if self.chance(40) { Category::Locate } else { self.any(Category::ALL) },
             warrant: self.any([None, None, Some(1), Some(2)]),
             barriers: if self.chance(15) { 1 << self.random.random_range(0..8) } else { 0 },
+            is_armed: false,
             phone: 0,
             start: self.chance(12).then_some(model.hour + 1),
             end: self.chance(20).then_some(model.hour + self.any([1, 2])),

@@ -1,8 +1,11 @@
-//! The model test of two rules: an alert in force is found by everyone entitled to it, and nobody else sees it.
+//! The model test of three rules: an alert in force is found by everyone entitled to it, nobody else sees it, and a
+//! reader that relies on an answer is told of each difference that it can see.
 //!
 //! `generate` chooses everyday jobs (`step`) on a few colliding subjects (`content`). `product` does them with the real
-//! code, and `model` as the manual says. After each, `check` compares every search and feed of four readers. `shrink`
-//! shortens a failure. The test is part of `alertctl`, because it runs the real `sync`.
+//! code, and `model` as the manual says. After each, `check` compares every search and feed of four readers,
+//! `notices` their hits, and `watches` their lists under watch. `shrink` shortens a failure.
+//!
+//! The test is part of `alertctl`, because it runs the real `sync`.
 //!
 //! `MODEL_SEQUENCES=n` sets the number of sequences, `MODEL_SEED=n` the seed of the first, and
 //! `MODEL_FAILURES=n` how many failures end the test.
@@ -14,10 +17,12 @@ mod generate;
 mod model;
 #[cfg(debug_assertions)]
 mod mutants;
+mod notices;
 mod product;
 mod shrink;
 mod step;
 pub mod transcript;
+mod watches;
 
 const SEQUENCES_DEFAULT: u64 = 100;
 

@@ -7,12 +7,13 @@ use super::{
 };
 
 /// Each makes one field plain.
-const SIMPLIFICATIONS: [fn(&mut Content); 6] = [
+const SIMPLIFICATIONS: [fn(&mut Content); 7] = [
     |line| line.barriers = 0,
     |line| line.start = None,
     |line| line.end = None,
     |line| line.warrant = None,
     |line| line.version = 0,
+    |line| line.is_armed = false,
     |line| line.phone = 0,
 ];
 

@@ -28,6 +28,7 @@ pub enum Edit {
     Category(Category),
     Subject(Subject),
     Warrant(Option<u8>),
+    Armed(bool),
     Phone(u8),
     End(Option<Hour>),
 }
@@ -43,6 +44,7 @@ impl Edit {
             Self::Category(category) => content.category = category,
             Self::Subject(subject) => content.subject = subject,
             Self::Warrant(warrant) => content.warrant = warrant,
+            Self::Armed(is_armed) => content.is_armed = is_armed,
             Self::Phone(phone) => content.phone = phone,
             Self::End(end) => content.end = end,
         }

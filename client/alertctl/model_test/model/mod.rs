@@ -2,8 +2,10 @@
 //!
 //! * `bureau`: the bureau's own writes; `lists`: imports, syncs, undos, reverts and restores
 //! * `restrictions` and `ends`: the reach of each decision; `sight`: what each reader finds
+//! * `differences`: what a reader must be told about two answers
 
 mod bureau;
+pub mod differences;
 mod ends;
 mod lists;
 mod restrictions;

@@ -36,6 +36,12 @@ impl Model {
             && !alert.holds.iter().any(|it| it.is_in_effect() && hides(self.orders[it.order].kind))
     }
 
+    /// The content of an alert that the reader sees, from its start until the store expires it.
+    pub fn started(&self, reader: Reader, name: Name) -> Option<Content> {
+        let alert = &self.alerts[&name];
+        (self.sees(reader, alert) && alert.start <= self.hour).then_some(alert.content)
+    }
+
     fn in_force(&self, reader: Reader) -> impl Iterator<Item = &Alert> {
         self.alerts
             .values()
@@ -61,6 +67,11 @@ impl Model {
             }
         }
         shown.into_iter().map(|it| it.name).collect()
+    }
+
+    /// The candidates at each earlier hour since `Due` was last applied.
+    pub fn searches_before_due(&self, reader: Reader, query: Query) -> impl Iterator<Item = BTreeSet<Name>> {
+        (self.due_hour..self.hour).map(move |hour| Self { hour, ..self.clone() }.search(reader, query))
     }
 
     pub fn may_have_gap(&self) -> bool {

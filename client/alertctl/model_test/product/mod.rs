@@ -1,11 +1,13 @@
 //! Does each step with the product's own code: `alertctl sync`, the client, the services and the state machine.
 
 pub mod executor;
+pub mod hits;
 mod node;
 pub mod readers;
 mod records;
 mod restore;
 mod store;
+pub mod watch;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -20,7 +22,7 @@ use alert_base::{
 };
 use alert_client::{Error, json, pb, prost::Message};
 use alert_core::{
-    alert::{AlertId, Role},
+    alert::{AlertId, Header, Role},
     state::{COMMAND_LEVEL, MemoryView, command::Command, next_due_ms, read_agreement, read_source},
 };
 use alert_test_support::requests::{caller, code};
@@ -103,9 +105,22 @@ impl Product {
         self.ids.iter().find(|it| *it.1 == id).map(|it| *it.0)
     }
 
+    fn header(&self, name: Name) -> Option<Header> {
+        self.ids.get(&name).and_then(|id| self.node.store.header(*id))
+    }
+
     pub fn has_expired(&self, name: Name) -> bool {
-        let header = self.ids.get(&name).and_then(|id| self.node.store.header(*id));
-        header.is_some_and(|it| it.state == pb::AlertState::Expired as i32)
+        self.header(name).is_some_and(|it| it.state == pb::AlertState::Expired as i32)
+    }
+
+    /// True until the store has applied the alert's start.
+    pub fn is_scheduled(&self, name: Name) -> bool {
+        self.header(name).is_some_and(|it| it.state == pb::AlertState::Scheduled as i32)
+    }
+
+    /// 0 after an erasure.
+    pub fn version(&self, name: Name) -> u64 {
+        self.header(name).map_or(0, |it| it.version)
     }
 
     /// Learns the ids and versions of the model's alerts after a step.
@@ -225,7 +240,7 @@ impl Product {
     /// A step on one stored alert.
     async fn change(&self, name: Name, owner: &str, step: &Step) -> Result<Outcome, Error> {
         let (client, alert_id) = (&self.node.bureau(owner).client, self.ids[&name].to_string());
-        let (context, expected_version) = (None, self.node.store.header(self.ids[&name]).map_or(0, |it| it.version));
+        let (context, expected_version) = (None, self.version(name));
         match *step {
             Step::Edit(_, edit) => {
                 let record = client.get(pb::GetRequest::new(alert_id)).await?.record;

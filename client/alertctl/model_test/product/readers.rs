@@ -18,14 +18,14 @@ use super::{
 };
 
 pub struct Answer {
-    pub ids: Vec<String>,
+    pub candidates: Vec<pb::Candidate>,
     /// Why it is "not fully searched".
     pub gap: Option<String>,
 }
 
 pub struct Station {
-    caller: Caller,
-    context: Option<pb::CallContext>,
+    pub(super) caller: Caller,
+    pub(super) context: Option<pb::CallContext>,
     /// Empty until the first export.
     cursor: Vec<u8>,
     /// By alert id.
@@ -51,13 +51,19 @@ impl Station {
         Self { caller, context, cursor: Vec::new(), copy: BTreeMap::new() }
     }
 
+    /// A desk of the officer's authority, without the right to covert alerts.
+    pub fn open_colleague() -> Self {
+        let officer = Self::new(Reader::Officer);
+        Self { caller: Caller { role: Role::SearchOpen, ..officer.caller }, ..officer }
+    }
+
     pub async fn search(&self, node: &Node, query: Query) -> Result<Answer, Status> {
         let message =
             pb::SearchRequest { context: self.context.clone(), ..pb::SearchRequest::new(records::query(query)) };
         let sources = node.api.call(request(self.caller.clone(), message)).await?.into_inner().sources;
         let gap = sources.iter().find(|it| it.status() != pb::SourceStatus::Complete);
         let gap = gap.map(|it| format!("{}: {}", it.source, it.reason));
-        Ok(Answer { gap, ids: sources.into_iter().flat_map(|it| it.candidates).map(|it| it.alert_id).collect() })
+        Ok(Answer { gap, candidates: sources.into_iter().flat_map(|it| it.candidates).collect() })
     }
 
     /// Brings the copy up to date.

@@ -7,9 +7,12 @@ use alert_client::pb;
 use alert_core::alert::RuleSet;
 use alert_test_support::requests::{self, code};
 
-use super::super::content::{
-    BUREAUX, Barriers, Category, Content, Hour, Key, ListId, NAMES, PASSPORTS, Query, Reader, SOURCES, Subject, Terms,
-    barrier::*,
+use super::super::{
+    content::{
+        BUREAUX, Barriers, Category, Content, Hour, Key, ListId, NAMES, PASSPORTS, Query, Reader, SOURCES, Subject,
+        Terms, barrier::*,
+    },
+    model::differences::{Difference, Differences},
 };
 
 const HOUR_MS: u64 = 3_600_000;
@@ -35,7 +38,8 @@ pub fn rules() -> Vec<pb::Rules> {
     const USED: &str = "UK BILATERAL nca btp border-force home-office england-and-wales scotland northern-ireland \
         forename surname confirmed passport arrest refusal-of-entry missing discreet-check locate serious-crime warrant \
         theft adult-other refuse-entry inform-owner locate-and-report refer-to-border-force law-enforcement-only \
-        counter-terrorism police-check border-control alert-management revoked withdrawn error duplicate";
+        counter-terrorism police-check border-control alert-management revoked withdrawn error duplicate armed \
+        not-possible";
     let is_used = |code: &str| code.is_empty() || USED.split(' ').any(|used| used == code);
     let mut documents = RuleSet::default_rules();
     for rules in documents.iter_mut().flat_map(|it| &mut it.rules) {
@@ -99,6 +103,8 @@ pub fn alert(content: &Content) -> pb::Alert {
     if let Some(passport) = subject.passport {
         alert.add_document(pb::IdentityDocument::new("passport", "GB", PASSPORTS[passport]));
     }
+    let armed = pb::Marker { marker: code("warning-marker", "armed"), ..Default::default() };
+    alert.identities.get_or_insert_default().markers.extend(content.is_armed.then_some(armed));
     alert
 }
 
@@ -128,6 +134,7 @@ pub fn content(alert: &pb::Alert) -> Option<Content> {
         category: Category::ALL.into_iter().find(|it| it.code() == category)?,
         warrant: last_digit(&core.decision.as_ref()?.reference),
         barriers,
+        is_armed: !alert.identities.as_ref()?.markers.is_empty(),
         phone: last_digit(&owner.contact.as_ref()?.phone)?,
         start,
         end,
@@ -140,6 +147,18 @@ pub fn query(query: Query) -> pb::Query {
         Query::Name(name) => pb::Query::person(format!("{FORENAME} {}", NAMES[name].0)).born(born(name)),
         Query::Passport(passport) => pb::Query::document(PASSPORTS[passport]),
     }
+}
+
+pub fn differences(told: impl Iterator<Item = pb::AnswerDifference>) -> Differences {
+    let translate = |it| match it {
+        pb::AnswerDifference::NewCandidate => Difference::NewCandidate,
+        pb::AnswerDifference::Gone => Difference::Gone,
+        pb::AnswerDifference::OtherSubject => Difference::OtherSubject,
+        pb::AnswerDifference::OtherAction => Difference::OtherAction,
+        pb::AnswerDifference::OtherWarning => Difference::OtherWarning,
+        other => panic!("the store has sent the difference {other:?}"),
+    };
+    told.map(translate).collect()
 }
 
 pub fn country(reader: Reader) -> &'static str {
@@ -155,6 +174,7 @@ pub fn agreement(partner: Reader, terms: Terms) -> pb::Agreement {
         categories: categories.into_iter().map(|it| pb::Code::new("category", it.code())).collect(),
         handling: code("handling", HANDLING[0].1).into_iter().filter(|_| terms.law_enforcement).collect(),
         purposes: ONLY_FOR.map(|it| pb::Code::new("purpose", it.1)).into(),
+        may_watch_lists: true,
         ..requests::agreement(&agreement_id(partner))
     }
 }
