@@ -53,6 +53,8 @@ pub struct Recording {
     pub leaks: u64,
     /// `None` on an existing cluster, where the drill writes no active alerts.
     pub sightings: Option<Vec<Sighting>>,
+    #[serde(default)]
+    pub listings: Vec<Listing>,
     pub alerts_removed: u64,
     /// Searches that were answered but incomplete, by their reason.
     #[serde(default)]
@@ -188,6 +190,16 @@ pub struct Sighting {
     /// The node that was searched; `None` = the feed.
     pub node: Option<u64>,
     pub found: bool,
+}
+
+/// An alert that was created while a port was cut off, and that a search of older data missed there.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Listing {
+    pub alert: String,
+    pub search_id: String,
+    pub searched_us: u64,
+    /// Whether the second check has reported that search. `None` if the drill ended before it could tell.
+    pub has_finding: Option<bool>,
 }
 
 /// The resources that one node used at one time.

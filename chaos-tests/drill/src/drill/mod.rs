@@ -71,6 +71,7 @@ impl<'a> Drill<'a> {
         if self.is_going_well() {
             self.pause(self.recording.scenario.load.settle_s).await;
             self.wait_served(&load).await;
+            self.await_findings().await;
         }
         drop(guard);
         self.recording.aborted = self.stop.reason();

@@ -8,9 +8,9 @@ use anyhow::Context;
 use super::Drill;
 use crate::{
     cluster::Injector,
-    load::{Flood, Surge},
+    load::{Flood, Surge, listing},
     plan::{Member, Quorum, Step, affected, ids, names},
-    recording::Injection,
+    recording::{Injection, Listing},
     scenario::{Fault, Kind},
 };
 
@@ -101,7 +101,33 @@ impl Drill<'_> {
             failed,
             surge: None,
         });
-        Some(Active { index: self.recording.faults.len() - 1, end_s: fault.end_s(), flood, surge })
+        let (index, scenario) = (self.recording.faults.len() - 1, &self.recording.scenario);
+        if !failed && scenario.load.list_during_cut && scenario.cuts_port(fault) {
+            let missed = self.stop.unless_requested(self.list_person(index)).await;
+            let listing = missed.and_then(|missed| self.note(missed));
+            self.recording.listings.extend(listing);
+        }
+        Some(Active { index, end_s: fault.end_s(), flood, surge })
+    }
+
+    /// Lists a person whom the port that fault `index` has cut off then misses.
+    async fn list_person(&self, index: usize) -> anyhow::Result<Listing> {
+        let node = self.recording.faults[index].targets.first().context("the port has no node")?;
+        let site = self.clients.sites.iter().find(|it| it.name == node.site).context("the port has no clients")?;
+        let age = Duration::from_secs(self.recording.scenario.load.accept_age_s.into());
+        let (bureau, port) = (&self.clients.sites[0].bureau, site.search.at_node(&node.address).accepting_age(age));
+        let listing = listing::miss(bureau, &port, index as u64, self.clock, self.recovery_limit()).await?;
+        self.clock.say(format!("listed a person, whom a search of older data at {} has missed", node.site));
+        Ok(listing)
+    }
+
+    /// Gives the second checks as long as a recovery may take.
+    pub(super) async fn await_findings(&mut self) {
+        for index in 0..self.recording.listings.len() {
+            let (bureau, missed) = (&self.clients.sites[0].bureau, &self.recording.listings[index]);
+            let found = self.stop.unless_requested(listing::has_finding(bureau, missed, self.recovery_limit())).await;
+            self.recording.listings[index].has_finding = found.and_then(|found| self.note(found));
+        }
     }
 
     /// Returns the targets and the quorum without them. The plan assumed a leader and healthy nodes, so this waits for

@@ -7,7 +7,7 @@ use alert_history::{
 };
 use serde::Serialize;
 
-use crate::recording::{CallRecord, Injection, Recording, Service, Sighting};
+use crate::recording::{CallRecord, Injection, Listing, Recording, Service, Sighting};
 
 /// The drill's clock and a node's may run at slightly different rates.
 const CLOCK_ERROR_US: u64 = 1000;
@@ -73,7 +73,30 @@ pub(super) fn check(recording: &Recording) -> Safety {
         let findings = check_sightings(of_kind, &restores);
         safety.checks.push(Check { name, verdict: findings.verdict(), findings });
     }
+    if recording.scenario.load.list_during_cut {
+        let findings = check_listings(&recording.listings);
+        safety.checks.push(Check {
+            name: "a port reports the alerts it missed",
+            verdict: findings.verdict(),
+            findings,
+        });
+    }
     safety
+}
+
+fn check_listings(listings: &[Listing]) -> Findings {
+    let mut findings = Findings { checked: listings.len() as u64, ..Findings::default() };
+    for Listing { alert, search_id, searched_us, has_finding } in listings {
+        match has_finding {
+            Some(true) => {}
+            Some(false) => {
+                let what = format!("no finding says that the search {search_id} missed the alert {alert}");
+                findings.violation("second check", *searched_us, what);
+            }
+            None => findings.inconclusive.push(format!("the finding about the alert {alert} was not awaited")),
+        }
+    }
+    findings
 }
 
 fn safe_until_us(restore: &Injection) -> u64 {

@@ -5,7 +5,7 @@ use alert_history::{Call, Change, Expects, Level, Operation, Outcome};
 use super::*;
 use crate::{
     plan::Topology,
-    recording::{CallRecord, Injection, Poll, Service, Sighting, Status, SurgeRecord, Tally},
+    recording::{CallRecord, Injection, Listing, Poll, Service, Sighting, Status, SurgeRecord, Tally},
     scenario::{Fault, Kind, Shape, Target},
 };
 
@@ -349,4 +349,18 @@ fn a_surge_that_overloads_nothing_is_inconclusive() {
     assert_verdict(Verdict::Inconclusive, "surge_answers_min_percent could not be measured", |recording| {
         recording.scenario.objectives.surge_answers_min_percent = Some(80.0);
     });
+}
+
+#[test]
+fn a_person_who_was_listed_during_a_cut_needs_a_finding() {
+    let listed = |has_finding| {
+        move |recording: &mut Recording| {
+            recording.scenario.load.list_during_cut = true;
+            recording.listings =
+                vec![Listing { alert: "p".into(), search_id: "s".into(), searched_us: 0, has_finding }];
+        }
+    };
+    assert_verdict(Verdict::Violated, "no finding says that the search s missed the alert p", listed(Some(false)));
+    assert_verdict(Verdict::Inconclusive, "was not awaited", listed(None));
+    assert_verdict(Verdict::Inconclusive, "nothing to check", |it| it.scenario.load.list_during_cut = true);
 }

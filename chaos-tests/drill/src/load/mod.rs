@@ -2,6 +2,7 @@
 
 pub mod alerts;
 mod flood;
+pub(crate) mod listing;
 pub mod probe;
 mod registers;
 mod surge;

@@ -92,11 +92,21 @@ pub struct Load {
     pub settle_s: f64,
     /// Searches accept data up to this age. A local cluster allows the same at every site.
     pub accept_age_s: u32,
+    /// In each cut of a port, a person is listed and then searched for at the port. A finding must follow.
+    pub list_during_cut: bool,
 }
 
 impl Default for Load {
     fn default() -> Self {
-        Self { writes_per_s: 10, searches_per_s: 10, reads_per_s: 5, deadline_ms: 1000, settle_s: 3.0, accept_age_s: 0 }
+        Self {
+            writes_per_s: 10,
+            searches_per_s: 10,
+            reads_per_s: 5,
+            deadline_ms: 1000,
+            settle_s: 3.0,
+            accept_age_s: 0,
+            list_during_cut: false,
+        }
     }
 }
 
@@ -173,6 +183,10 @@ impl Scenario {
         ensure!(BTreeSet::from_iter(&cluster.sites).len() == cluster.sites.len(), "cluster.sites names a site twice");
         within("the number of cluster.read_replicas", cluster.read_replicas.len(), 0..=2)?;
         within("load.accept_age_s", load.accept_age_s.into(), 0.0..=SECONDS_MAX)?;
+        ensure!(
+            !load.list_during_cut || load.accept_age_s > 0 && self.faults.iter().any(|it| self.cuts_port(it)),
+            "load.list_during_cut needs load.accept_age_s, and a fault that cuts the links of a port to all, both ways"
+        );
         within("cluster.round_trip_ms", cluster.round_trip_ms, 0..=400)?;
         within("cluster.client_round_trip_ms", cluster.client_round_trip_ms, 0..=2000)?;
         cluster.client_kbit_per_s.map_or(Ok(()), |rate| within("cluster.client_kbit_per_s", rate, KBIT_PER_S))?;
@@ -219,6 +233,14 @@ impl Scenario {
         Ok(())
     }
 
+    /// True if the fault cuts a site without voters off from every other site.
+    pub fn cuts_port(&self, fault: &Fault) -> bool {
+        let is_port = |site| self.cluster.read_replicas.contains(site) && !self.cluster.sites.contains(site);
+        matches!(&fault.target, Some(Target::Site(site)) if is_port(site))
+            && fault.is_cut()
+            && (&fault.to, fault.both_ways) == (&Some(Target::All), Some(true))
+    }
+
     /// True if any fault is of a kind that passes the test.
     pub fn uses(&self, test: impl Fn(Kind) -> bool) -> bool {
         self.faults.iter().any(|fault| test(fault.kind))
@@ -245,6 +267,7 @@ mod tests {
             ("[cluster]\nnodes = 2".to_owned(), "cluster.sites must be from 1 to 2, not 3"),
             ("[cluster]\nsites = ['a', 'a']".to_owned(), "names a site twice"),
             ("[objectives]\nsurge_dated_p99_max_ms = 700".to_owned(), "must be from 1 to 699, not 700"),
+            ("[load]\naccept_age_s = 60\nlist_during_cut = true".to_owned(), "a fault that cuts the links of a port"),
             (fault("kind = 'melt'"), "unknown variant `melt`"),
             (fault("kind = 'kill'"), "fault 1: the kind kill needs the key target"),
             (fault("kind = 'kill'\ntarget = 'node:one'"), "unknown target 'node:one'"),

@@ -108,16 +108,18 @@ async fn distant_sites_survive_a_partition_and_a_restore() {
 }
 
 #[tokio::test]
-async fn a_port_answers_from_older_data_while_its_link_is_cut() {
+async fn a_port_answers_from_older_data_while_its_link_is_cut_and_then_reports_what_it_missed() {
     let workspace = Workspace::new();
     let text = scenario("[cluster]\nread_replicas = ['dover']", &[("link", "site:dover", 8)]);
-    let text = text.replace("[load]", "[load]\naccept_age_s = 1800") + "to = 'all'\nboth_ways = true\n";
+    let text = text.replace("[load]", "[load]\naccept_age_s = 1800\nlist_during_cut = true")
+        + "to = 'all'\nboth_ways = true\n";
     workspace.write("port.toml", &text);
     workspace.run("run port.toml --out out", HELD, "bytes were delayed or held back").await;
     let recording = Recording::load(&workspace.path("out")).unwrap();
     let at_port = Vec::from_iter(recording.calls.iter().filter(|it| recording.sites[it.site] == "dover"));
     assert!(at_port.iter().all(|it| it.error.is_none() && it.quality >= Quality::Older));
     assert!(at_port.iter().any(|it| it.quality == Quality::Older));
+    assert_eq!(Vec::from_iter(recording.listings.iter().map(|it| it.has_finding)), [Some(true)]);
 }
 
 #[tokio::test]
