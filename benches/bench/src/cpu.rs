@@ -47,8 +47,17 @@ fn process_us(pid: u32) -> Option<u64> {
 
 /// The highest resident memory of a process since its start, in bytes.
 pub fn peak_bytes(pid: u32) -> Option<u64> {
+    status_bytes(pid, "VmHWM:")
+}
+
+/// The present resident memory of a process, in bytes.
+pub(crate) fn resident_bytes(pid: u32) -> Option<u64> {
+    status_bytes(pid, "VmRSS:")
+}
+
+fn status_bytes(pid: u32, key: &str) -> Option<u64> {
     let status = fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
-    let kib = status.lines().find_map(|line| line.strip_prefix("VmHWM:")?.split_whitespace().next())?;
+    let kib = status.lines().find_map(|line| line.strip_prefix(key)?.split_whitespace().next())?;
     Some(kib.parse::<u64>().ok()? * 1024)
 }
 

@@ -6,7 +6,7 @@ use alert_bench::{
     commands::{
         audit, counters, exchange, failover,
         load::{self, Level, LoadOptions, Mix},
-        national, reconcile, routing, slow, undo,
+        national, reconcile, routing, slow, undo, watch,
     },
     compare::{self, Against, CompareOptions, Row, builds},
     floor,
@@ -135,6 +135,8 @@ enum Command {
     },
     /// Loads a store of national size, and runs everyday work and failures on it under load. It can resume.
     National(national::Options),
+    /// Keeps flights under watch, and measures how soon a new alert reaches them and what that costs.
+    Watch(watch::Options),
     /// Counts fsyncs, ReadIndex requests, allocations and bytes per operation.
     Counters,
     /// Counts the instructions and allocations of the hot paths.
@@ -199,6 +201,7 @@ async fn main() -> anyhow::Result<()> {
         Command::Slow => slow::run(&data).await?,
         Command::Failover { rounds } => failover::run(&data, rounds).await?,
         Command::National(options) => national::run(&data, &options, time).await?,
+        Command::Watch(options) => watch::run(&data, &options).await?,
         Command::Counters => counters::counters(&data, time).await?,
         Command::Instructions => counters::instructions()?,
     };

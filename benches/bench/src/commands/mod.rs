@@ -1,4 +1,4 @@
-//! The single-file subcommands of `alert-bench`.
+//! Subcommands of `alert-bench`.
 
 pub mod audit;
 pub mod counters;
@@ -10,3 +10,4 @@ pub mod reconcile;
 pub mod routing;
 pub mod slow;
 pub mod undo;
+pub mod watch;
