@@ -6,7 +6,7 @@ use alert_client::pb;
 use alert_synth::plain;
 use anyhow::Context;
 
-use super::{Release, decisions, fixture::Question, manager, sign_in, sites};
+use super::{Release, decisions, fixture::Question, manager, notices, sign_in, sites};
 use crate::{process::LocalCluster, traffic::create};
 
 /// No other alert of the fixture has it, so the rule hinders no test.
@@ -15,7 +15,8 @@ const OFFICER_POLICY: &str = "rules = [{ callers = 'GB/met/*', roles = ['search'
 
 /// Returns the questions about them, and none before feature version 5.
 pub(super) async fn fill(release: &Release, cluster: &LocalCluster) -> anyhow::Result<Vec<Question>> {
-    if cluster.client("operator")?.admin().versions().await?.feature_version < 5 {
+    let feature_version = cluster.client("operator")?.admin().versions().await?.feature_version;
+    if feature_version < 5 {
         return Ok(Vec::new());
     }
     let (bureau, officer) = (manager(cluster, "bureau")?, cluster.client("search")?);
@@ -41,6 +42,10 @@ pub(super) async fn fill(release: &Release, cluster: &LocalCluster) -> anyhow::R
         }
     }
 
+    if feature_version >= 6 {
+        questions.extend(notices::fill(cluster).await?);
+    }
+
     let mut alert = plain::person(122, "CASE-122".into());
     alert.core.get_or_insert_default().category = Some(pb::Code::new("category", CATEGORY));
     alert.id = create(&bureau, alert.clone()).await?.alert_id;
@@ -53,7 +58,7 @@ pub(super) async fn fill(release: &Release, cluster: &LocalCluster) -> anyhow::R
     let policy = manager(cluster, "policy")?;
     let site = policy.sites(Default::default()).await?.sites.pop().context("the node's site")?.name;
     policy.put_max_age(pb::PutMaxAgeRequest { context: None, site, max_age_s: 600 }).await?;
-    sites::fill(release, cluster).await?;
+    questions.extend(sites::fill(release, cluster, feature_version >= 6).await?);
     questions.push(Question::MaxAges);
     accept_risks(cluster).await?;
     sign_in::fill(cluster).await?;

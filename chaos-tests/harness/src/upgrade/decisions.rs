@@ -129,7 +129,11 @@ fn in_category(number: u64, category: &str, action: &str) -> pb::Alert {
     alert
 }
 
-async fn edit(bureau: &AlertClient, alert_id: &str, change: impl FnOnce(&mut pb::Core)) -> anyhow::Result<()> {
+pub(super) async fn edit(
+    bureau: &AlertClient,
+    alert_id: &str,
+    change: impl FnOnce(&mut pb::Core),
+) -> anyhow::Result<()> {
     let record = bureau.get(pb::GetRequest::new(alert_id)).await?.record.context("the alert to edit")?;
     let (mut alert, expected_version) = (record.alert.unwrap_or_default(), record.info.unwrap_or_default().version);
     change(alert.core.get_or_insert_default());

@@ -6,7 +6,8 @@
 //! 0.3.0 on, the store also has a shipped log with one more alert, the state has a followed source with hits in both
 //! directions, and `audit/` has a sealed file. From 0.4.0 on, the state has a verified submission, a barred node,
 //! import runs and decisions about followed alerts, and `log/` has the history of the CAs in `trust/`. From 0.5.0 on,
-//! `log/` has every command of feature version 5, and the shipped log ends with a comparison of state hashes.
+//! `log/` has every command of feature version 5, and the shipped log ends with a comparison of state hashes. From
+//! feature version 6 on, the state has travellers, read and unread notices, and an open and a closed finding.
 
 use std::{fs, path::Path, process::Command, time::Duration};
 
@@ -82,6 +83,7 @@ pub(super) enum Question {
     AddedCallers,
     OfficerPolicy,
     MaxAges,
+    Finding(String),
     /// The answer is whether an unverified officer may approve the alert.
     ClaimedApproval(String),
 }
@@ -192,6 +194,10 @@ impl Question {
                 // A restored node may be at a further site, which has no setting.
                 answer.map(|answer| answer.sites.iter().map(|site| site.max_age_s).filter(|age| *age > 0).collect())
             }
+            Self::Finding(id) => {
+                let request = pb::ListFindingsRequest { finding_id: id.clone(), ..Default::default() };
+                bureau.findings(request).await.map(|answer| json::to_value(&answer)["findings"].take())
+            }
             Self::ClaimedApproval(id) => {
                 let second = bureau.with_defaults(|defaults| defaults.officer_ref = "second-officer".into());
                 match second.approve(pb::ApproveRequest { alert_id: id.clone(), ..Default::default() }).await {
@@ -241,10 +247,22 @@ impl Answers {
     /// Checks that `node` gives the same answers. Returns how many there are.
     pub(super) async fn check(&self, cluster: &LocalCluster, node: &NodeProcess) -> anyhow::Result<usize> {
         for (question, expected) in &self.0 {
-            let answer = question.ask(cluster, node).await?;
+            let mut answer = question.ask(cluster, node).await?;
+            remove_derived_notices(&mut answer, expected);
             ensure!(answer == *expected, "{question:?} was answered with {answer}, and earlier with {expected}");
         }
         Ok(self.0.len())
+    }
+}
+
+/// Release 0.5.0 gives only the text of a notice. A later build derives the field `notice` from that text.
+fn remove_derived_notices(answer: &mut Value, expected: &Value) {
+    let messages = answer.pointer_mut("/hit/conversation").and_then(Value::as_array_mut);
+    for (position, message) in messages.into_iter().flatten().filter_map(Value::as_object_mut).enumerate() {
+        let earlier = &expected["hit"]["conversation"][position];
+        if earlier["sentBy"] == "alert store" && earlier["notice"].is_null() {
+            message.remove("notice");
+        }
     }
 }
 

@@ -6,6 +6,7 @@
 //! * [`exchange`]: the part of that data that needs a partner state
 //! * `access`: the part that needs an officer policy and a second node
 //! * `cases`: the part that needs feature version 5, with [`decisions`], `sign_in` and `sites`
+//! * `notices`: the hits that need feature version 6
 //! * [`runs`], [`trust`]: its import runs and its trust history
 
 mod access;
@@ -13,6 +14,7 @@ mod cases;
 pub mod decisions;
 pub mod exchange;
 pub mod fixture;
+mod notices;
 mod reversal;
 pub mod rolling;
 pub mod runs;

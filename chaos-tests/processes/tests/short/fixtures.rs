@@ -16,6 +16,7 @@ use alert_core::{
         self, COMMAND_LEVEL, Caches, MemoryView, Meta, View,
         command::{self, Batch},
         family::{FIRST_LAYOUT_VERSION, Family, LAYOUT_VERSION},
+        findings,
     },
 };
 use alert_harness::{
@@ -244,13 +245,19 @@ async fn assert_has_commands(node: &Stopped, commands: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_fixture_of_feature_version_6_has_its_commands_and_its_register() {
+async fn the_fixture_of_feature_version_6_has_its_commands_its_register_and_its_findings() {
     let (_cluster, _, node) = open(&fixtures().nth(6).unwrap());
-    assert_has_commands(&node, "RestrictAll Revive NoteSync Ordered PreparedWithKeys").await;
+    let commands = "RestrictAll Revive NoteSync Ordered PreparedWithKeys AcknowledgeNotices Site.ReportFinding \
+        Site.CloseFinding";
+    assert_has_commands(&node, commands).await;
     let view = node.state().unwrap().read().unwrap();
     for prefix in ["decisions about/", "restricted alerts/", "decision index/", "decided categories/"] {
         assert!(!entries(&view, Family::Sources, prefix).is_empty(), "the state has no key '{prefix}'");
     }
+    let all = findings::ids(&view, true).unwrap().into_iter().map(|id| findings::read(&view, id).unwrap().unwrap());
+    let kinds = BTreeSet::from_iter(all.map(|it| (it.doubt.is_empty(), it.closed_at.is_some())));
+    let [open, closed, doubt] = [(true, false), (true, true), (false, false)];
+    assert_eq!(kinds, [open, closed, doubt].into());
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
