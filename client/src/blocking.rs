@@ -116,6 +116,14 @@ impl BlockingClient {
         self.iterate(self.client.watch(request))
     }
 
+    /// Blocking [`AlertClient::watch_list`].
+    pub fn watch_list(
+        &self,
+        request: pb::WatchListRequest,
+    ) -> impl Iterator<Item = Result<pb::WatchListResponse, Error>> {
+        self.iterate(self.client.watch_list(request))
+    }
+
     /// See [`AlertClient::pages`].
     pub fn pages<R: Paged>(&self, request: R) -> impl Iterator<Item = Result<R::Page, Error>> {
         self.iterate(self.client.pages(request))

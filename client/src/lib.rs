@@ -12,13 +12,13 @@
 //! | Feature | Default | Adds |
 //! |---|---|---|
 //! | `json` | yes | the module `json` |
-//! | `screening` | yes | the module `screening`, which reads and screens passenger lists |
+//! | `screening` | yes | the module `screening`, which reads, screens and watches passenger lists |
 //! | `cli` | yes | the program `alertctl` |
 //!
 //! - `call/`: one unary call: context, request ids, attempts, budgets.
 //! - `multiplex/`: the stream that concurrent calls share.
 //! - `routing/`: node selection and health states.
-//! - `stream/`: import, batch search, export, watch, paged calls.
+//! - `stream/`: import, batch search, export, feed, watch of a list, paged calls.
 //! - `service/`: the calls of each service.
 
 #![warn(missing_docs)]
@@ -76,7 +76,10 @@ pub use self::{
     gaps::Gaps,
     routing::{NodeView, TopologyView, Trouble},
     service::{Attachment, NewAttachment},
-    stream::{Answers, BatchAnswer, BatchOptions, ExportStream, ImportStream, Listing, Paged, Pages, WatchStream},
+    stream::{
+        Answers, BatchAnswer, BatchOptions, ExportStream, ImportStream, Listing, Paged, Pages, WatchListStream,
+        WatchStream,
+    },
 };
 
 /// The guide's code compiles.

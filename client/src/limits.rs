@@ -68,8 +68,8 @@ pub const STREAM_STALL: Duration = Duration::from_secs(60);
 /// A stream moves to another node after this long without progress, or after a third of its stall timeout if that is
 /// shorter.
 pub const STREAM_ATTEMPT_STALL: Duration = Duration::from_secs(10);
-/// A feed that is silent for this long moves to another node, even if its node serves other calls. An idle feed reports
-/// progress every 2 s.
+/// A feed or watch that is silent for this long moves to another node, even if its node serves other calls. An idle one
+/// reports progress every 2 s.
 pub const WATCH_SILENCE_MAX: Duration = Duration::from_secs(10);
 /// Initial backoff between attempts. It doubles, with jitter, up to [`BACKOFF_MAX`].
 pub const BACKOFF_MIN: Duration = Duration::from_millis(25);
@@ -155,6 +155,10 @@ pub const BATCH_WINDOW_QUERIES: usize = 512;
 pub const BATCH_MESSAGE_QUERIES: usize = 16;
 /// The same for queries that have only numbers. The node accepts 100.
 pub const BATCH_MESSAGE_NUMBERS: usize = 96;
+/// Maximum queries of one stream that keeps a list under watch. The node accepts no more.
+pub const WATCH_QUERIES_MAX: usize = 2000;
+/// Their total size. The node accepts 1 MiB, which includes the context and the token.
+pub const WATCH_QUERY_BYTES: usize = 512 * 1024;
 /// Items read ahead from a blocking caller's iterator.
 pub const ITERATOR_READ_AHEAD: usize = 64;
 /// Size of one attachment chunk.

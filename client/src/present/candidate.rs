@@ -7,6 +7,7 @@ use super::{
     Sheet,
     details::describe,
     escaped,
+    hit::clearance,
     words::{code, joined, loud, owner, text},
 };
 
@@ -54,6 +55,7 @@ pub fn candidate_sheet(found: &pb::Candidate) -> Sheet {
     let action = loud(&found.action).unwrap_or_default();
     let words = text(&found.action_texts).unwrap_or_default();
     line("action", [action.as_str(), words].into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(": "));
+    line("CLEARED", found.clearance.as_ref().map(clearance).unwrap_or_default());
     if let Some(identity) = code(&found.identity_kind) {
         line("identity", identity_words(&identity));
     }

@@ -7,6 +7,7 @@
 mod candidate;
 mod details;
 mod escape;
+mod hit;
 mod record;
 mod sheet;
 mod verdict;
@@ -18,6 +19,7 @@ pub use self::{
     candidate::{candidate, candidate_sheet},
     details::summary,
     escape::{escaped, harmless, one_line},
+    hit::{Compared, differences, traveller},
     record::{link, record, record_sheet, subject},
     sheet::{Row, Sheet},
     verdict::Verdict,

@@ -1,4 +1,5 @@
 //! Screens passenger and crew lists: one verdict for each traveller, from searches by name and by every document.
+//! [`AlertClient::watch_lists`] also reports each later change of a verdict.
 //!
 //! ```no_run
 //! use alert_client::{AlertClient, BatchOptions, screening};
@@ -15,7 +16,10 @@
 //! ```
 
 mod guesses;
+mod plan;
 mod queries;
+mod watch;
+mod watched;
 
 use std::collections::BTreeSet;
 
@@ -26,9 +30,12 @@ pub use alert_formats::{
 };
 use alert_proto::{Findings, OlderData};
 use futures::{StreamExt, stream};
-use prost::Message;
 
-use self::guesses::{FOUND_IN_TEXT, Guesses, Results};
+use self::{guesses::FOUND_IN_TEXT, plan::Plan};
+pub use self::{
+    watch::{News, Watch},
+    watched::Update,
+};
 use crate::{AlertClient, BatchAnswer, BatchOptions, Error, pb, present};
 
 /// A reader for PAXLST, General Aviation Reports, tables and MRZ lines, as of today.
@@ -84,6 +91,12 @@ pub fn matched_on(candidate: &pb::Candidate) -> &'static str {
         "day-month-swapped" | "digit" | "year" | "year-near" => "name and similar date",
         _ => "name alone",
     }
+}
+
+/// The flight and its departure, or else the names of the list's files.
+pub fn title(list: &Manifest) -> String {
+    let flight = format!("{} {}", list.flight, list.departs);
+    if list.flight.is_empty() { list.files.join(", ") } else { flight.trim().to_owned() }
 }
 
 /// The result for one traveller.
@@ -144,6 +157,23 @@ impl Screened {
         self.coincidences > 0 && !self.warnings.iter().any(|it| is_chance(it))
     }
 
+    /// The traveller for a hit report, as `Hit.traveller`. `lists` are the [`Screening::lists`].
+    pub fn for_report(&self, lists: &[Manifest]) -> pb::Traveller {
+        let mut list = lists.get(self.list).map(title).unwrap_or_default();
+        // One file may hold the lists of passengers and crew, and both count from 1.
+        if lists.iter().filter(|it| title(it) == list).count() > 1 {
+            list += &format!(" (list {})", self.list + 1);
+        }
+        pb::Traveller {
+            list,
+            position: if self.is_craft() { String::new() } else { self.number.to_string() },
+            name: self.traveller.name(),
+            birth_date: self.traveller.birth_date,
+            documents: self.traveller.documents.iter().map(queries::of_document).collect(),
+            mrz: self.traveller.mrz.clone(),
+        }
+    }
+
     /// Lists file some persons as legal entities, so an organisation with exactly the traveller's name stays.
     fn is_other_organisation(&self, candidate: &pb::Candidate) -> bool {
         let words = |name: &str| name.split_whitespace().map(fold).collect::<BTreeSet<_>>();
@@ -180,7 +210,14 @@ impl Screened {
     fn add_candidates(&mut self, candidates: Vec<pb::Candidate>) {
         self.candidates.extend(candidates);
         self.candidates.sort_by(|a, b| a.alert_id.cmp(&b.alert_id).then(a.rank().cmp(&b.rank())));
-        self.candidates.dedup_by(|other, best| other.alert_id == best.alert_id);
+        self.candidates.dedup_by(|other, best| {
+            let is_same = other.alert_id == best.alert_id;
+            // Only the query with the cleared document has the clearance.
+            if is_same && best.clearance.is_none() {
+                best.clearance = other.clearance.take();
+            }
+            is_same
+        });
         self.candidates.sort_by_key(pb::Candidate::rank);
         self.candidates.shrink_to_fit();
     }
@@ -246,77 +283,37 @@ impl AlertClient {
     ) -> Result<Screening, Error> {
         // All searches share one id.
         crate::call::fill_context(&mut options.context, self.defaults(), self.routing().random());
-        let (mut guesses, mut first, mut store) = (Vec::new(), 0, None);
-        let (mut manifests, mut travellers, mut batch, mut unanswered) =
-            (Vec::new(), Vec::new(), Vec::new(), Vec::new());
-        let mut add = |list, number, traveller: Traveller, queries: Vec<pb::Query>| {
-            let (mut reasons, warnings) = (traveller.problems.clone(), traveller.warnings.clone());
-            if queries.is_empty() && reasons.is_empty() {
-                reasons.push("it has neither a name nor a document".to_owned());
-            }
-            // An encoded query takes less memory.
-            batch.extend(queries.iter().map(Message::encode_to_vec));
-            unanswered.resize(batch.len(), Some(travellers.len()));
-            travellers.push(Screened { list, number, traveller, reasons, warnings, ..Screened::default() });
-        };
-        for (list, mut read) in lists.into_iter().enumerate() {
-            let craft = read.craft_readings();
-            guesses.push(Guesses::of(&mut read, first));
-            first += read.manifest.travellers.len() + craft.len();
-            let List { mut manifest, mut extras, .. } = read;
-            for (index, traveller) in std::mem::take(&mut manifest.travellers).into_iter().enumerate() {
-                let extras = extras.remove(&index).unwrap_or_default();
-                let queries = queries::of_traveller(&traveller, &extras, namesakes == Namesakes::Show);
-                add(list, index + 1, traveller, queries);
-            }
-            for name in craft {
-                add(list, 0, Traveller { surname: name.clone(), ..Traveller::default() }, queries::of_craft(&name));
-            }
-            manifests.push(manifest);
-        }
-        if !batch.is_empty() {
-            let keyed = |(key, query): (usize, Vec<u8>)| pb::KeyedQuery {
-                key: key.to_string(),
-                query: pb::Query::decode(&query[..]).ok(),
-            };
-            let mut answers =
-                self.search_batch(options.clone(), stream::iter(batch.into_iter().enumerate().map(keyed)));
+        let (mut plan, queries) = Plan::new(lists, namesakes);
+        if !plan.is_answered() {
+            let mut answers = self.search_batch(options.clone(), stream::iter(queries));
             while let Some(answer) = StreamExt::next(&mut answers).await.transpose()? {
-                store = store.or_else(|| answer.answer.sources.first().map(|own| own.source.clone()));
-                let asked = answer.answer.key.parse().ok().and_then(|key: usize| unanswered.get_mut(key)?.take());
-                if let Some(index) = asked {
-                    travellers[index].add(answer);
-                }
+                plan.add(answer);
             }
         }
-        for index in unanswered.into_iter().flatten() {
-            travellers[index].reasons.push("a search got no response".to_owned());
-        }
-        // Without the store's name no traveller was searched, so nobody is clear.
-        if let Some(store) = &store {
-            for (list, (guesses, manifest)) in guesses.into_iter().zip(&mut manifests).enumerate() {
-                guesses
-                    .search(self, &options, namesakes, Results { list, manifest, travellers: &mut travellers, store })
-                    .await;
-            }
-        }
-        let mut seen = BTreeSet::new();
-        // Several readings of a craft find the same alert.
-        for craft in travellers.iter_mut().filter(|found| found.is_craft()) {
-            craft.candidates.retain(|it| seen.insert((craft.list, it.alert_id.clone())));
-        }
-        for craft in travellers.extract_if(.., |it| it.is_craft() && it.candidates.is_empty() && it.coincidences == 0) {
-            let problem = |reason| format!("the search for {} was incomplete: {reason}", craft.traveller.surname);
-            manifests[craft.list].problems.extend(craft.reasons.iter().map(problem));
-        }
-        travellers.sort_by_cached_key(|found| (found.outcome(), found.candidates.first().map(pb::Candidate::rank)));
-        Ok(Screening { lists: manifests, travellers })
+        plan.search_guesses(self, &options).await;
+        Ok(plan.finish())
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_best_match_keeps_the_clearance_of_another() {
+        let candidate = |score, clearance| pb::Candidate { score, clearance, ..Default::default() };
+        let mut screened = Screened::default();
+        screened.add_candidates(vec![candidate(80, Some(pb::Clearance::default())), candidate(90, None)]);
+        assert_eq!(screened.candidates, [candidate(90, Some(pb::Clearance::default()))]);
+    }
+
+    #[test]
+    fn travellers_of_two_lists_in_one_file_differ() {
+        let lists = vec![Manifest { files: vec!["ship.xlsx".into()], ..Manifest::default() }; 2];
+        let [crew, guest] = [0, 1].map(|list| Screened { list, number: 1, ..Screened::default() });
+        assert_eq!(present::traveller(&crew.for_report(&lists[..1])), "no. 1 of ship.xlsx");
+        assert_ne!(crew.for_report(&lists), guest.for_report(&lists));
+    }
 
     #[test]
     fn a_list_with_a_problem_is_never_clear() {

@@ -1,6 +1,6 @@
 //! The searches for a traveller, and for the aircraft or ship of a list.
 
-use super::{Extras, Traveller};
+use super::{Document, Extras, Traveller};
 use crate::pb;
 
 /// The searches for one traveller. Sub-queries are independent, so a name shares a query with a document.
@@ -29,12 +29,7 @@ pub(super) fn of_traveller(traveller: &Traveller, extras: &Extras, with_coincide
         readings.retain(|names| !own.contains(names));
     }
     let mut persons = readings.iter().flat_map(|names| dates.iter().map(move |date| (names, *date))).map(person);
-    // Lists and alerts often disagree about a document's type, so any type matches.
-    let mut documents = traveller.documents.iter().map(|document| pb::DocumentQuery {
-        number: document.number.clone(),
-        issuing_country: document.country.map(pb::Party::new),
-        r#type: None,
-    });
+    let mut documents = traveller.documents.iter().map(of_document);
     let pairs = std::iter::repeat_with(|| pb::Query {
         person: persons.next(),
         document: documents.next(),
@@ -52,6 +47,12 @@ pub(super) fn of_traveller(traveller: &Traveller, extras: &Extras, with_coincide
     );
     queries.extend(extras.vehicles.iter().map(|number| of_vehicle(number)));
     queries
+}
+
+/// Lists and alerts often disagree about a document's type, so any type matches.
+pub(super) fn of_document(document: &Document) -> pb::DocumentQuery {
+    let issuing_country = document.country.map(pb::Party::new);
+    pb::DocumentQuery { number: document.number.clone(), issuing_country, r#type: None }
 }
 
 pub(super) fn of_craft(number: &str) -> Vec<pb::Query> {
@@ -75,7 +76,7 @@ fn of_vehicle(number: &str) -> pb::Query {
 
 #[cfg(test)]
 mod tests {
-    use super::{super::Document, *};
+    use super::*;
 
     #[test]
     fn an_uncertain_date_is_searched_with_and_without() {

@@ -8,7 +8,7 @@ calls! {
     report report_hit(ReportHitRequest) -> HitResponse;
     /// Records the owner's answer to a hit.
     write answer_hit(AnswerHitRequest) -> HitResponse;
-    /// Adds a message to a hit, from the reporter or the owner.
+    /// Adds a message to a hit, from the reporter or the owner, or marks the reporter's notices as read.
     write converse(ConverseRequest) -> HitResponse;
     /// Returns one hit with its conversation.
     read hit(GetHitRequest) -> HitResponse;

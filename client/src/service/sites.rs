@@ -1,4 +1,4 @@
-//! Calls for sites.
+//! Calls for sites, and for the findings of their second checks.
 
 use crate::call::calls;
 
@@ -9,4 +9,8 @@ calls! {
     write put_max_age(PutMaxAgeRequest) -> Sites;
     /// Takes a site out of leadership, or ends that. Needs the role "operator".
     write drain_site(DrainSiteRequest) -> Sites;
+    /// Returns a page of the findings of second checks, or of the searches of one finding.
+    read findings(ListFindingsRequest) -> ListFindingsResponse;
+    /// Closes a finding, with a note of what was done about it.
+    write close_finding(CloseFindingRequest) -> CloseFindingResponse;
 }

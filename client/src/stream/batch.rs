@@ -98,7 +98,7 @@ impl Duplex for Batch {
     }
 
     fn weight(query: &pb::KeyedQuery) -> usize {
-        let has_name = query.query.as_ref().is_some_and(|query| query.person.is_some() || !query.mrz.is_empty());
+        let has_name = query.query.as_ref().is_some_and(pb::Query::may_have_name);
         if has_name { limits::BATCH_MESSAGE_NUMBERS / limits::BATCH_MESSAGE_QUERIES } else { 1 }
     }
 

@@ -11,8 +11,8 @@ use crate::{AlertClient, Error, codes, limits};
 pub type Pages<P> = Pin<Box<dyn Stream<Item = Result<P, Error>> + Send>>;
 
 /// A request with a page token: `ListRequest`, `DueForReviewRequest`, `HistoryRequest`, `ListHitsRequest`,
-/// `WhoSawRequest`, `WhatDidAskRequest`, `FindAuditRequest` and `AgreementUsageRequest`. Other crates
-/// cannot implement it.
+/// `ListFindingsRequest`, `WhoSawRequest`, `WhatDidAskRequest`, `FindAuditRequest` and `AgreementUsageRequest`. Other
+/// crates cannot implement it.
 pub trait Paged: sealed::Paged {}
 
 /// A [`Paged`] request whose pages can be merged: all but the queries of audit logs.
@@ -126,6 +126,7 @@ paged! {
     runs(ListRunsRequest) -> Runs, per_node: false, items: runs;
     decision_reviews(ListDecisionReviewsRequest) -> DecisionReviews, per_node: false, items: reviews;
     restrictions(ListRestrictionsRequest) -> RestrictedAlerts, per_node: false, items: alerts;
+    findings(ListFindingsRequest) -> ListFindingsResponse, per_node: false, items: findings;
     who_saw(WhoSawRequest) -> AuditRecords, per_node: true;
     subject_access(SubjectAccessRequest) -> SubjectAccessResponse, per_node: false;
     find_audit(FindAuditRequest) -> AuditRecords, per_node: true;

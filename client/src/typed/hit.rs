@@ -15,7 +15,7 @@ impl Outcome {
         Self(pb::Hit { outcome: Some(pb::Code::new("hit-outcome", code)), ..Default::default() })
     }
 
-    /// It was another person or object.
+    /// It was another person or object. Later searches with the traveller's document get a `clearance`.
     pub fn not_the_subject() -> Self {
         Self::new("not-the-subject")
     }
@@ -46,7 +46,14 @@ impl Outcome {
         self
     }
 
-    pub(super) fn into_hit(mut self, searched_at: SystemTime) -> pb::Hit {
+    /// Says who was checked, in place of the query's name and document. An empty traveller reports nobody.
+    pub fn with_traveller(mut self, traveller: pb::Traveller) -> Self {
+        self.0.traveller = Some(traveller);
+        self
+    }
+
+    pub(super) fn into_hit(mut self, searched_at: SystemTime, searched_for: Option<pb::Traveller>) -> pb::Hit {
+        self.0.traveller = self.0.traveller.or(searched_for).filter(|it| *it != pb::Traveller::default());
         if let Some(report) = &mut self.0.report {
             report.time.get_or_insert(searched_at.into());
         }

@@ -32,6 +32,8 @@ pub enum Verdict {
 pub struct SearchResult {
     client: AlertClient,
     context: pb::CallContext,
+    /// The person of the query.
+    traveller: Option<pb::Traveller>,
     found: BatchAnswer,
     findings: Findings,
     at: SystemTime,
@@ -45,10 +47,10 @@ impl AlertClient {
     pub async fn check(&self, query: impl Into<pb::SearchRequest>) -> Result<SearchResult, Error> {
         let mut request = query.into();
         fill_context(&mut request.context, self.defaults(), self.routing().random());
-        let context = request.context.clone();
+        let (context, traveller) = (request.context.clone(), request.query.as_ref().and_then(pb::Query::traveller));
         let pb::SearchResponse { answer, sources, warnings, .. } = self.search(request).await?;
         let found = pb::KeyedAnswer { sources, warnings, ..Default::default() };
-        Ok(SearchResult::new(self, context, BatchAnswer { answer: found, context: answer.map(Into::into) }))
+        Ok(SearchResult::new(self, context, traveller, BatchAnswer { answer: found, context: answer.map(Into::into) }))
     }
 
     /// Searches for many queries in one batch, and returns their results in the same order. A rejected query is
@@ -61,6 +63,9 @@ impl AlertClient {
         fill_context(&mut context, self.defaults(), self.routing().random());
         let keyed = |(index, query): (usize, _)| pb::KeyedQuery { key: index.to_string(), query: Some(query) };
         let queries = Vec::from_iter(queries.into_iter().enumerate().map(keyed));
+        let traveller =
+            |it: &pb::KeyedQuery| Some(pb::Traveller { position: it.key.clone(), ..it.query.as_ref()?.traveller()? });
+        let mut travellers = Vec::from_iter(queries.iter().map(traveller));
         let options = BatchOptions { context: context.clone(), ..Default::default() };
         let (mut results, mut failure) = (vec![None; queries.len()], Error::protocol("the batch ended early"));
         let mut answers = self.search_batch(options, stream::iter(queries));
@@ -78,7 +83,8 @@ impl AlertClient {
             }
         }
         let result = |(index, found): (usize, Option<_>)| {
-            SearchResult::new(self, context.clone(), found.unwrap_or_else(|| not_searched(index, &failure)))
+            let found = found.unwrap_or_else(|| not_searched(index, &failure));
+            SearchResult::new(self, context.clone(), travellers[index].take(), found)
         };
         Ok(results.into_iter().enumerate().map(result).collect())
     }
@@ -99,9 +105,21 @@ fn not_searched(index: usize, failure: &Error) -> BatchAnswer {
 }
 
 impl SearchResult {
-    fn new(client: &AlertClient, context: Option<pb::CallContext>, found: BatchAnswer) -> Self {
+    fn new(
+        client: &AlertClient,
+        context: Option<pb::CallContext>,
+        traveller: Option<pb::Traveller>,
+        found: BatchAnswer,
+    ) -> Self {
         let findings = Findings::of_batch(&found.answer, found.context.as_deref());
-        Self { client: client.clone(), context: context.unwrap_or_default(), found, findings, at: SystemTime::now() }
+        Self {
+            client: client.clone(),
+            context: context.unwrap_or_default(),
+            traveller,
+            found,
+            findings,
+            at: SystemTime::now(),
+        }
     }
 
     /// The search's id in the audit log. The results of one batch share it.
@@ -195,16 +213,19 @@ impl Candidate<'_> {
     /// Reports the outcome to the alert's owner. After an error or a timeout, call it again with the same outcome
     /// within 50 minutes: the hit is stored once, unless another outcome was reported in between.
     ///
+    /// The hit's traveller has the query's name, date of birth and document, and in a batch its index as the position.
+    /// [`Outcome::with_traveller`] replaces it.
+    ///
     /// # Errors
     /// The report was rejected, or no node responded.
     pub async fn report(self, outcome: Outcome) -> Result<pb::Hit, Error> {
-        let SearchResult { client, found, at, .. } = self.result;
+        let SearchResult { client, found, at, traveller, .. } = self.result;
         let hit = pb::Hit {
             alert_id: self.alert_id.clone(),
             version_seen: self.version,
             search_id: self.result.id().into(),
             receipt: found.context.as_ref().map(|it| it.receipt.clone()).unwrap_or_default(),
-            ..outcome.into_hit(*at)
+            ..outcome.into_hit(*at, traveller.clone())
         };
         let request = pb::ReportHitRequest { context: self.context(), hit: Some(hit.clone()) };
         let response = client.report_once(request, Some(&found.answer.key)).await?;

@@ -286,3 +286,23 @@ fn a_sealed_receipt_is_shortened_and_the_longest_plain_one_is_not() {
     let plain = format!("{}-{}-0123abcd", "n".repeat(63), u64::MAX);
     assert!(shown(plain.clone()).contains(&plain));
 }
+
+#[test]
+fn a_clearance_says_when_by_whom_and_for_which_document_and_hides_nothing() {
+    let clearance = pb::Clearance {
+        cleared_at: Some(prost_types::Timestamp { seconds: 86_400, nanos: 0 }),
+        cleared_by: Some(pb::Party::new("GB")),
+        authority: code("authority", "border-force"),
+        officer: "lane-4".into(),
+        document_number: "700100200".into(),
+        ..Default::default()
+    };
+    let mut sheet = present::candidate_sheet(&pb::Candidate { clearance: Some(clearance), ..wanted_person() });
+    let row = sheet.rows.remove(sheet.rows.iter().position(|row| row.label == "CLEARED").unwrap());
+    assert_eq!(
+        row.text,
+        "the holder of document 700100200 was not the subject at an earlier check (1970-01-02 00:00 UTC, by GB border \
+         force, lane-4). Confirm the identity all the same."
+    );
+    assert_eq!(sheet, present::candidate_sheet(&wanted_person()));
+}

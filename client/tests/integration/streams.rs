@@ -392,6 +392,21 @@ async fn a_feed_goes_on_behind_its_last_cursor_and_ends_with_the_restart() {
     assert_eq!(seen, [1, 2, 3, 4, 5, 6, 7, 8, 9]);
 }
 
+#[tokio::test(start_paused = true)]
+async fn a_watch_resumes_at_its_token_and_ends_only_at_its_time_or_with_an_error() {
+    let cluster = FakeCluster::in_memory(3);
+    fall_silent(&cluster, &[1], 1);
+    for id in [2, 3] {
+        cluster.behave(id, |node| node.breaks_streams_after = Some(2));
+    }
+    let watch = || cluster.client().watch_list(pb::WatchListRequest::default());
+    assert_eq!(watch().map(|it| it.unwrap().token[0]).collect::<Vec<_>>().await, [1, 2, 3, 4, 5, 6, 7, 8, 9]);
+    for id in 1..=3 {
+        cluster.behave(id, |node| node.breaks_streams_after = Some(0));
+    }
+    assert_eq!(watch().map(|it| it.unwrap_err().code.clone()).collect::<Vec<_>>().await, [codes::STALLED]);
+}
+
 /// The connection stays and the node answers everything else: only the stream says nothing any more.
 fn fall_silent(cluster: &FakeCluster, nodes: &[u64], after: usize) {
     for id in nodes {

@@ -175,3 +175,25 @@ async fn a_renewed_token_repeats_a_report_and_another_officers_token_does_not() 
         assert_eq!(hits(&store).await, 3);
     }
 }
+
+#[tokio::test]
+async fn a_report_names_the_traveller_of_its_query_and_clears_that_document() {
+    let (store, born) = (TestStore::start(), pb::PartialDate::ymd(1980, 2, 3));
+    store.create(samples::missing_person("Orla", "Penhallow", born)).await;
+    let query =
+        |number| Query { document: Query::document(number).document, ..Query::person("Orla Penhallow").born(born) };
+    let gate = store.searcher();
+    let check = async || gate.check_all(["700100200", "700100301"].map(query)).await.unwrap();
+    let results = check().await;
+    let hit = results[1].candidates()[0].report(Outcome::not_the_subject()).await.unwrap();
+    let traveller = hit.traveller.unwrap();
+    assert_eq!(
+        [&traveller.position, &traveller.name, &traveller.documents[0].number],
+        ["1", "Orla Penhallow", "700100301"]
+    );
+    let nobody = Outcome::not_the_subject().with_traveller(pb::Traveller::default());
+    assert_eq!(results[0].candidates()[0].report(nobody).await.unwrap().traveller, None);
+    let cleared =
+        Vec::from_iter(check().await.iter().map(|it| it.candidates()[0].clearance.clone().map(|it| it.hit_id)));
+    assert_eq!(cleared, [None, Some(hit.id)]);
+}

@@ -18,6 +18,26 @@ impl SearchService for Service {
         Ok(Response::new(answer))
     }
 
+    type WatchListStream = Pin<Box<dyn Stream<Item = Result<pb::WatchListResponse, Status>> + Send>>;
+
+    /// Counts to 9 in its tokens. Where it was told to break, it ends without an error.
+    async fn watch_list(
+        &self,
+        request: Request<pb::WatchListRequest>,
+    ) -> Result<Response<Self::WatchListStream>, Status> {
+        let request = request.into_inner();
+        self.enter(request.context.as_ref()).await?;
+        let state = self.state.lock().unwrap();
+        let (answer, count) = (self.answer(&state), state.behaviours[&self.id].breaks_streams_after);
+        drop(state);
+        let message = move |number| {
+            let (answer, has_ended) = (answer.clone(), number == 9);
+            Ok(pb::WatchListResponse { answer, token: vec![number], has_ended, ..Default::default() })
+        };
+        let numbers = request.token.first().map_or(1, |last| last + 1)..=9;
+        Ok(Response::new(self.messages(futures::stream::iter(numbers.take(count.unwrap_or(9)).map(message)))))
+    }
+
     type SearchBatchStream = Pin<Box<dyn Stream<Item = Result<pb::SearchBatchResponse, Status>> + Send>>;
 
     /// Works on several messages at once and answers each in reverse order; breaks where it was told to.
