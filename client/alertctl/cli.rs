@@ -139,7 +139,7 @@ pub enum Command {
     Copy(copy::Copy),
     /// Search for a person, document, vehicle, object or any number.
     Search(command::search::Search),
-    /// Check every traveller of a passenger or crew list.
+    /// Check every traveller of a passenger or crew list, and keep it under watch.
     Screen(command::screen::Screen),
     /// Serve a web console on this computer that acts with your certificate.
     Console(console::Arguments),
@@ -193,6 +193,8 @@ pub enum Command {
     Attachment(command::attachment::Attachment),
     /// Report, answer and discuss hits.
     Hit(command::hit::Hit),
+    /// List and close the findings of second checks of older data.
+    Finding(command::finding::Finding),
     /// Count alerts and hits by category.
     Statistics(command::statistics::Statistics),
     /// Show the nodes of the cluster and their health.

@@ -6,7 +6,7 @@ use crate::cli::Cli;
 
 const GROUPS: [(&str, &str); 8] = [
     ("Any caller", "whoami console"),
-    ("Searching and hits (search roles, partners, bureaux)", "search screen get hit watch copy"),
+    ("Searching and hits (search roles, partners, bureaux)", "search screen get hit finding watch copy"),
     (
         "Alerts (bureaux)",
         "put list history duplicates attachment link unlink due extend restrict restrictions lift revert cancel erase \

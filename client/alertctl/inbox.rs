@@ -2,7 +2,11 @@
 
 use std::collections::HashSet;
 
-use alert_client::{AlertClient, Error, pb, present};
+use alert_base::spelling::fold;
+use alert_client::{
+    AlertClient, Error, pb,
+    present::{self, Compared},
+};
 
 const IDS_PER_CALL: usize = 100;
 
@@ -38,8 +42,46 @@ pub fn plain(hit: &pb::Hit) -> pb::InboxEntry {
         it.sent_at.map(|at| (at.seconds, at.nanos)) > hit.answered_at.map(|at| (at.seconds, at.nanos))
     };
     let is_reopened = hit.conversation.last().filter(after_answer).is_some_and(|it| it.from == hit.reported_by);
-    let turn = if due_at.is_some() || is_reopened { pb::HitTurn::Owner } else { pb::HitTurn::Nobody }.into();
-    pb::InboxEntry { hit: Some(hit.clone()), turn, due_at, ..Default::default() }
+    let is_unread = |it: &&pb::HitMessage| it.notice.as_ref().is_some_and(|it| it.is_unread);
+    let unread_notices = Vec::from_iter(hit.conversation.iter().filter(is_unread).cloned());
+    let turn = match unread_notices.is_empty() {
+        false => pb::HitTurn::Reporter,
+        true if due_at.is_some() || is_reopened => pb::HitTurn::Owner,
+        true => pb::HitTurn::Nobody,
+    };
+    pb::InboxEntry { hit: Some(hit.clone()), turn: turn.into(), due_at, unread_notices, ..Default::default() }
+}
+
+/// Why a message was accepted but not stored.
+pub const DISCARDED: &str = "The alert is erased, so its hit stores no more messages. Call the alert's owner.";
+
+/// True if the response to a message shows that the store has not kept it.
+pub fn is_discarded(text: &str, response: &pb::HitResponse) -> bool {
+    let is_kept = |hit: &pb::Hit| hit.conversation.iter().any(|it| fold(&it.text) == fold(text));
+    !text.trim().is_empty() && response.hit.as_ref().is_some_and(|hit| !is_kept(hit))
+}
+
+/// An unread notice in words, each on one line.
+pub struct Notice {
+    pub id: u64,
+    /// Its time and its differences.
+    pub heading: String,
+    pub text: String,
+}
+
+/// The oldest first.
+pub fn unread(entry: &pb::InboxEntry) -> Vec<Notice> {
+    let words = |message: &pb::HitMessage| {
+        let (notice, at) = (message.notice.as_ref()?, message.sent_at.as_ref().map(present::time).unwrap_or_default());
+        let heading = format!("{at}: {}", present::differences(&notice.differences, Compared::Notice));
+        Some(Notice { id: notice.id, heading, text: present::one_line(&message.text).into_owned() })
+    };
+    entry.unread_notices.iter().filter_map(words).collect()
+}
+
+/// The ids of `notices`, with spaces between them.
+pub fn ids(notices: &[Notice]) -> String {
+    Vec::from_iter(notices.iter().map(|it| it.id.to_string())).join(" ")
 }
 
 pub fn hits(entries: &[pb::InboxEntry]) -> Vec<pb::Hit> {
@@ -51,6 +93,7 @@ pub struct Words {
     pub turn: String,
     pub subject: String,
     pub category: String,
+    pub traveller: String,
     pub officer: String,
     pub place: String,
     pub contact: String,
@@ -76,6 +119,7 @@ impl Words {
             },
             subject: present::one_line(&entry.subject).into_owned(),
             category: present::one_line(&entry.category.clone().unwrap_or_default().value).into_owned(),
+            traveller: entry.hit.iter().flat_map(|hit| &hit.traveller).map(present::traveller).collect(),
             officer: present::one_line(&entry.officer).into_owned(),
             place: joined([place.text, place.city, place.region, present::country(&place.country.unwrap_or_default())]),
             contact: contact(report.contact),

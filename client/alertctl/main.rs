@@ -15,6 +15,7 @@ mod countries;
 mod deliveries;
 mod exit;
 mod files;
+mod findings;
 mod help;
 mod inbox;
 mod input;
@@ -25,6 +26,7 @@ mod observation;
 mod output;
 mod preview;
 mod sync;
+mod traveller;
 mod whoami;
 
 use std::{io::IsTerminal, process::ExitCode};
@@ -169,6 +171,7 @@ async fn dispatch(app: App, command: Command) -> Result<Exit, Failure> {
         Command::WithdrawConsent(arguments) => command::relations::withdraw_consent(&app, arguments).await,
         Command::Attachment(arguments) => command::attachment::run(&app, arguments).await,
         Command::Hit(arguments) => command::hit::run(&app, arguments).await,
+        Command::Finding(arguments) => command::finding::run(&app, arguments).await,
         Command::Statistics(arguments) => command::statistics::run(&app, arguments).await,
         Command::Extend(arguments) => command::change::extend(&app, arguments).await,
         Command::Restrict(arguments) => command::change::restrict(&app, arguments).await,

@@ -138,6 +138,8 @@ pub fn text(preview: &pb::Preview) -> String {
     }
     let unnamed = counts.changed_subjects.saturating_sub(preview.subjects.len() as u64);
     lines.extend((unnamed > 0).then(|| format!("{unnamed} more changed subjects are not shown")));
+    lines.extend(preview.open_hits.iter().filter_map(open_hits::line));
+    lines.extend((!preview.open_hits.is_empty()).then(|| "The reporters of these hits get a notice.".into()));
     lines.extend(preview.omits_covert.then(|| "COVERT alerts may be affected too. They are not counted.".into()));
     lines.join("\n")
 }
@@ -176,7 +178,8 @@ impl App {
     fn ask_if_large(&self, preview: &pb::Preview) -> Result<(), Failure> {
         let counts = preview.counts.unwrap_or_default();
         let alerts = counts.cancelled + counts.overwritten.max(preview.withdrawn + preview.disclosed);
-        match (alerts >= LARGE_ALERTS || counts.changed_subjects > 0 || preview.omits_covert, self.is_attended()) {
+        let is_grave = counts.changed_subjects > 0 || preview.omits_covert || !preview.open_hits.is_empty();
+        match (alerts >= LARGE_ALERTS || is_grave, self.is_attended()) {
             (true, true) => return self.confirm(&text(preview)),
             (true, false) => say(text(preview)),
             (false, _) => {}

@@ -328,6 +328,7 @@ fn terms(agreement: &pb::Agreement) -> String {
         ("transfer basis", agreement.transfer_basis.clone()),
         ("quota/second", limit(quota.per_second.into())),
         ("quota/day", limit(quota.per_day)),
+        ("may watch lists", if agreement.may_watch_lists { "yes" } else { "no" }.to_owned()),
         ("sharing timescale", length(&agreement.sharing_timescale)),
         ("actions expected", values(&agreement.actions_expected)),
         ("received sources", received(agreement)),

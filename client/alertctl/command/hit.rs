@@ -13,9 +13,11 @@ use crate::{
     arguments::{code_if, time},
     deliveries::Deliveries,
     exit::{Exit, Failure},
+    findings,
     inbox::{self, Words},
     input, limits,
     output::{facts, say, table},
+    traveller::{self, Traveller},
 };
 
 /// Hits of one page.
@@ -36,14 +38,29 @@ enum Verb {
     Report(Box<Report>),
     /// Answer a hit on one of your alerts.
     Answer(Message),
-    /// Add a message to a hit, as its reporter or as the alert's owner.
-    Say(Message),
+    /// Add a message to a hit, as its reporter or as the alert's owner. It marks no notice as read without --read.
+    Say {
+        #[command(flatten)]
+        message: Message,
+        /// Also mark the notice with this id as read; may be repeated.
+        #[arg(long = "read", value_name = "NOTICE")]
+        notices: Vec<u64>,
+    },
+    /// Mark notices on a hit that you reported as read.
+    Read {
+        /// The hit's id.
+        id: String,
+        /// The id of each notice, as `hit get` and `hit list` show it.
+        #[arg(required = true, value_name = "NOTICE")]
+        notices: Vec<u64>,
+    },
     /// Show one hit with its conversation.
     Get {
         /// The hit's id.
         id: String,
     },
-    /// List hits on your alerts and hits that you reported. Those that wait for a reply come first, by urgency.
+    /// List hits on your alerts and hits that you reported. Unread notices come first, then the hits by urgency, then
+    /// the open findings.
     List {
         /// Only hits on the alert with this id.
         #[arg(long, default_value = "", hide_default_value = true)]
@@ -131,6 +148,8 @@ struct Report {
     report: Option<PathBuf>,
     #[command(flatten)]
     decoding: input::Decoding,
+    #[command(flatten)]
+    traveller: Traveller,
 }
 
 impl Report {
@@ -165,6 +184,7 @@ impl Report {
             outcome: Some(pb::Code::new("hit-outcome", self.outcome)),
             reason_not_possible: self.reason,
             report,
+            traveller: self.traveller.into_message(),
             ..Default::default()
         })
     }
@@ -172,6 +192,7 @@ impl Report {
 
 pub async fn run(app: &App, hit: Hit) -> Result<Exit, Failure> {
     let client = &app.client;
+    let mut is_discarded = false;
     let answer = match hit.verb {
         Verb::List { alert, unanswered, overdue, limit } => return list(app, alert, unanswered, overdue, limit).await,
         Verb::Report(arguments) => report(client, *arguments).await?,
@@ -179,9 +200,15 @@ pub async fn run(app: &App, hit: Hit) -> Result<Exit, Failure> {
             let (text, hit_id) = (message.text()?, message.id);
             client.answer_hit(pb::AnswerHitRequest { hit_id, text, ..Default::default() }).await?
         }
-        Verb::Say(message) => {
+        Verb::Say { message, notices: notice_ids } => {
             let (text, hit_id) = (message.text()?, message.id);
-            client.converse(pb::ConverseRequest { hit_id, text, ..Default::default() }).await?
+            let request = pb::ConverseRequest { context: None, hit_id, text: text.clone(), notice_ids };
+            let response = client.converse(request).await?;
+            is_discarded = inbox::is_discarded(&text, &response);
+            response
+        }
+        Verb::Read { id: hit_id, notices: notice_ids } => {
+            client.converse(pb::ConverseRequest { hit_id, notice_ids, ..Default::default() }).await?
         }
         Verb::Get { id } => client.hit(pb::GetHitRequest { hit_id: id, ..Default::default() }).await?,
     };
@@ -196,16 +223,21 @@ pub async fn run(app: &App, hit: Hit) -> Result<Exit, Failure> {
             deliveries.text(&hit)
         ));
     }
+    if is_discarded {
+        say(format_args!("warning: your message is NOT STORED. {}", inbox::DISCARDED));
+        return Ok(Exit::Partial);
+    }
     Ok(Exit::Ok)
 }
 
 async fn report(client: &AlertClient, arguments: Report) -> Result<pb::HitResponse, Failure> {
     let started = arguments.repeat.unwrap_or_else(|| SystemTime::now().into());
     let hit = arguments.into_hit(started)?;
+    let is_earlier = |it: &pb::Hit| it.search_id == hit.search_id && traveller::is_same(&hit.traveller, &it.traveller);
     // A failed lookup must not keep a hit from being reported.
     let request = pb::ListHitsRequest { alert_id: hit.alert_id.clone(), page_size: PAGE_HITS, ..Default::default() };
     if let Ok(all) = client.with_deadline(LOOKUP_DEADLINE).collect_pages(request, usize::MAX).await
-        && let Some(last) = all.hits.into_iter().rfind(|it| it.search_id == hit.search_id)
+        && let Some(last) = all.hits.into_iter().rfind(is_earlier)
         && repeats(&hit, started, &last)
     {
         say("This report is already stored. To add to it, use: hit say");
@@ -213,7 +245,9 @@ async fn report(client: &AlertClient, arguments: Report) -> Result<pb::HitRespon
     }
     // Before the call, which may be interrupted.
     say(format!("To repeat this report without storing it twice, add --repeat {started}"));
-    let key = blake3::hash(format!("hit {} {} {started}", hit.search_id, hit.alert_id).as_bytes());
+    let mut key = format!("hit {} {} {started}", hit.search_id, hit.alert_id).into_bytes();
+    key.extend(hit.traveller.iter().flat_map(prost::Message::encode_to_vec));
+    let key = blake3::hash(&key);
     let request_id = Some(pb::RequestId { session: key.as_bytes()[..16].to_vec(), sequence: 1 });
     let context = Some(pb::CallContext { request_id, ..Default::default() });
     Ok(client.report_hit(pb::ReportHitRequest { context, hit: Some(hit) }).await?)
@@ -241,15 +275,29 @@ fn value(code: &Option<pb::Code>) -> String {
     code.as_ref().map(|code| code.value.clone()).unwrap_or_default()
 }
 
+/// The unread notices of a hit, and the command that marks exactly these as read. Empty if there are none.
+fn unread(entry: &pb::InboxEntry) -> String {
+    let (notices, hit) = (inbox::unread(entry), entry.hit.clone().unwrap_or_default());
+    if notices.is_empty() {
+        return String::new();
+    }
+    let id = present::one_line(&hit.id);
+    let notice = |it: &inbox::Notice| format!("UNREAD NOTICE {} on hit {id}, {}\n  {}\n", it.id, it.heading, it.text);
+    let command = format!("alertctl hit read {id} {}", inbox::ids(&notices));
+    format!("{}The reporter confirms with: {command}\n\n", String::from_iter(notices.iter().map(notice)))
+}
+
 fn one(hit: &pb::Hit, entry: &pb::InboxEntry, delivery: String) -> String {
     let report = hit.report.clone().unwrap_or_default();
     let words = Words::of(entry);
     let reporter = hit.reported_by.clone().unwrap_or_default().code;
-    let mut text = facts([
+    let mut text = unread(entry);
+    text += &facts([
         ("hit", hit.id.clone()),
         ("alert", format!("{} version {}", hit.alert_id, hit.version_seen)),
         ("subject", words.subject),
         ("category", words.category),
+        ("traveller", words.traveller),
         ("waits for", words.turn),
         ("outcome", value(&hit.outcome)),
         ("why not", hit.reason_not_possible.clone()),
@@ -283,12 +331,14 @@ async fn list(app: &App, alert_id: String, unanswered: bool, overdue: bool, limi
         ..Default::default()
     };
     let answer = app.client.collect_pages(request, limit as usize).await?;
-    let mut entries = Vec::new();
+    let (mut entries, mut open_findings) = (Vec::new(), String::new());
     if !app.output.is_json() {
         // Each entry of the inbox is a disclosure, so a narrow list does not fetch it.
         let is_narrow = overdue || !alert_id.is_empty();
         if !is_narrow {
-            entries = inbox::waiting(&app.client, limit as usize).await?.entries;
+            let waiting = inbox::waiting(&app.client, limit as usize).await?;
+            open_findings = findings::below_hits(&app.client, &waiting, limit as usize).await;
+            entries = waiting.entries;
             entries.retain(|entry| !unanswered || entry.due_at.is_some());
         }
         inbox::append(&app.client, &mut entries, &answer.hits).await?;
@@ -315,6 +365,7 @@ async fn list(app: &App, alert_id: String, unanswered: bool, overdue: bool, limi
             words.place,
             words.officer,
             words.contact,
+            words.traveller,
         ]
     });
     let head = [
@@ -332,8 +383,10 @@ async fn list(app: &App, alert_id: String, unanswered: bool, overdue: bool, limi
         "PLACE",
         "OFFICER",
         "CONTACT",
+        "TRAVELLER",
     ];
-    app.output.message(&answer, |_| table(head, rows))?;
+    app.output
+        .message(&answer, |_| String::from_iter(entries.iter().map(unread)) + &table(head, rows) + &open_findings)?;
     if !answer.next_page_token.is_empty() {
         eprintln!("More results exist: raise --limit or add a filter.");
     }

@@ -71,12 +71,14 @@ async fn preview(app: &App, alert_ids: &[String]) -> Vec<String> {
     warnings.map(|it| format!("warning: {}", present::fault(&it))).collect()
 }
 
-fn line(hit: &pb::Hit) -> Option<String> {
+/// `None` for a hit that is not open. The hits of a preview do not name their alerts.
+pub fn line(hit: &pb::Hit) -> Option<String> {
     let pb::Hit { id, alert_id, outcome, reported_by, reporting_authority, reported_at, .. } = hit.clone();
     let outcome = Some(outcome.unwrap_or_default().value).filter(|it| it != "not-the-subject")?;
     let by = format!("{} {}", reported_by.unwrap_or_default().code, reporting_authority.unwrap_or_default().value);
     let at = reported_at.as_ref().map(present::time).unwrap_or_default();
-    Some(present::one_line(&format!("OPEN HIT {id} on {alert_id}: {outcome}, reported {at} by {by}")).into_owned())
+    let alert = if alert_id.is_empty() { alert_id } else { format!(" on {alert_id}") };
+    Some(present::one_line(&format!("OPEN HIT {id}{alert}: {outcome}, reported {at} by {by}")).into_owned())
 }
 
 /// For the summary of a sync, or before an import, sync or undo.

@@ -1,17 +1,21 @@
 //! `alertctl screen`: checks passenger and crew lists.
 
-use std::{path::PathBuf, time::Duration};
+use std::{
+    path::PathBuf,
+    time::{Duration, SystemTime},
+};
 
 use alert_client::{
     BatchOptions, Grade, json, pb, present,
     screening::{
-        Columns, Manifest, Namesakes, Outcome, Screened, Screening, {self},
+        Columns, Manifest, Namesakes, Outcome, Screened, Screening, title, {self},
     },
 };
 use clap::Args;
-use serde_json::json;
+use serde_json::{Value, json};
 use uuid::Uuid;
 
+use super::screen_watch;
 use crate::{
     App,
     code_lists::CodeLists,
@@ -44,6 +48,10 @@ pub struct Screen {
     /// Accept data up to this age, such as 30m, if no node has fresh data. The site's policy must allow it.
     #[arg(long, env = "ALERTCTL_ACCEPT_AGE", value_name = "AGE", value_parser = super::site::age_s)]
     accept_age: Option<u32>,
+    /// Then print each change of a result until this time, or for this long, such as 9h; at most 3d. It needs fresh
+    /// data, whatever --accept-age says.
+    #[arg(long, value_name = "TIME|DURATION", value_parser = screen_watch::until)]
+    watch_until: Option<SystemTime>,
 }
 
 pub async fn run(app: &App, arguments: Screen) -> Result<Exit, Failure> {
@@ -70,17 +78,28 @@ pub async fn run(app: &App, arguments: Screen) -> Result<Exit, Failure> {
         eprintln!("# A layout file to start from, for {}.", present::one_line(&title(list)));
         layout.lines().for_each(|line| eprintln!("{}", present::one_line(line)));
     }
-    let mut result = client.screen_lists(BatchOptions { context, ..Default::default() }, lists, namesakes).await?;
+    let options = BatchOptions { context, ..Default::default() };
+    if let Some(until) = arguments.watch_until {
+        let watch = app.client.watch_lists(options, lists, namesakes, until).await?;
+        return screen_watch::run(app, watch, &search_id, until).await;
+    }
+    let mut result = client.screen_lists(options, lists, namesakes).await?;
     if app.output.is_csv() {
-        app.output.text(&csv(&result))?;
+        let rows = [CSV_HEAD.to_owned()].into_iter().chain(csv_rows(&result).map(csv_row));
+        app.output.text(&Vec::from_iter(rows).join("\n"))?;
         say(summary(&result));
     } else if app.output.is_json() {
-        app.output.text(&to_json(&result, &search_id))?;
+        app.output.text(&to_json(&result, json!({ "searchId": search_id })))?;
     } else {
         let found = result.travellers.iter_mut().flat_map(|it| &mut it.candidates);
         CodeLists::default().instruct(&client, found).await;
         app.output.text(&text(&result))?;
     }
+    say_notes(&result, &search_id);
+    Ok(if result.is_complete() { Exit::Ok } else { Exit::Partial })
+}
+
+pub(super) fn say_notes(result: &Screening, search_id: &str) {
     if result.travellers.iter().any(|found| found.coincidences > 0) {
         say("use --with-coincidences to show the likely namesakes");
     }
@@ -88,12 +107,6 @@ pub async fn run(app: &App, arguments: Screen) -> Result<Exit, Failure> {
         list.warnings.iter().for_each(|it| say(present::one_line(&format!("warning: {}: {it}", title(list)))));
     }
     eprintln!("search id {search_id}");
-    Ok(if result.is_complete() { Exit::Ok } else { Exit::Partial })
-}
-
-pub fn title(list: &Manifest) -> String {
-    let flight = format!("{} {}", list.flight, list.departs);
-    if list.flight.is_empty() { list.files.join(", ") } else { flight.trim().to_owned() }
 }
 
 /// The verdict's name for programs.
@@ -101,12 +114,12 @@ fn verdict(outcome: Outcome, older_data: Option<&str>) -> &'static str {
     if outcome == Outcome::NoHit && older_data.is_some() { "NO_HIT_AS_OF" } else { outcome.name() }
 }
 
-fn words(outcome: Outcome, older_data: Option<&str>) -> String {
+pub(super) fn words(outcome: Outcome, older_data: Option<&str>) -> String {
     verdict(outcome, older_data).replace("AS_OF", "IN OLDER DATA").replace('_', " ")
 }
 
 /// The verdict on all lists, and each list's problems.
-fn summary(result: &Screening) -> String {
+pub(super) fn summary(result: &Screening) -> String {
     let count = |outcome| result.travellers.iter().filter(|found| found.outcome() == outcome).count();
     let is_hidden = result.outcome() == Outcome::Candidates && !result.is_complete();
     let read = result.travellers.iter().filter(|found| !found.is_craft()).count();
@@ -167,24 +180,23 @@ fn role(found: &Screened) -> &'static str {
 pub fn details(found: &Screened) -> Vec<String> {
     let candidate = |it: &pb::Candidate| {
         let grade = it.grade().map(|grade| format!(", {grade}")).unwrap_or_default();
+        let cleared = if it.clearance.is_some() { ", CLEARED BEFORE" } else { "" };
         format!(
-            "{}: {} ({}, by {}){grade}",
+            "{}: {} ({}, by {}){grade}{cleared}",
             value(&it.category),
             value(&it.action),
             matched_name(it),
             screening::matched_on(it)
         )
     };
+    found.candidates.iter().map(candidate).chain(caveats(found)).collect()
+}
+
+/// The [`details`] beside the candidates.
+pub(super) fn caveats(found: &Screened) -> impl Iterator<Item = String> {
     let advice = if found.needs_second_look() { ", SECOND LOOK" } else { ", not ruled out" };
     let left_out = (found.coincidences > 0).then(|| format!("{} left out{advice}", found.coincidences));
-    found
-        .candidates
-        .iter()
-        .map(candidate)
-        .chain(left_out)
-        .chain(found.guesses().map(str::to_owned))
-        .chain(found.reasons.clone())
-        .collect()
+    left_out.into_iter().chain(found.guesses().map(str::to_owned)).chain(found.reasons.clone())
 }
 
 pub fn position(lists: &[Manifest], found: &Screened) -> String {
@@ -192,7 +204,17 @@ pub fn position(lists: &[Manifest], found: &Screened) -> String {
     if lists.len() == 1 { number } else { format!("{} #{number}", title(&lists[found.list])) }
 }
 
-fn text(result: &Screening) -> String {
+/// Each candidate in full, under the traveller's position and name.
+pub(super) fn candidates(lists: &[Manifest], found: &Screened) -> String {
+    let traveller = format!("{} {}", position(lists, found), found.traveller.name());
+    found
+        .candidates
+        .iter()
+        .map(|it| format!("\n[{}] {}", present::one_line(&traveller), present::candidate(it)))
+        .collect()
+}
+
+pub(super) fn text(result: &Screening) -> String {
     let position = |found| position(&result.lists, found);
     let rows = result.travellers.iter().map(|found| {
         let (name, seat) = (found.traveller.name(), found.traveller.seat.clone());
@@ -210,19 +232,38 @@ fn text(result: &Screening) -> String {
     if !result.travellers.is_empty() {
         text += &format!("\n\n{}\n", table(["VERDICT", "NO.", "NAME", "BORN", "DOCUMENTS", "SEAT", "DETAILS"], rows));
     }
-    for found in &result.travellers {
-        for candidate in &found.candidates {
-            let traveller = format!("{} {}", position(found), found.traveller.name());
-            text += &format!("\n[{}] {}", present::one_line(&traveller), present::candidate(candidate));
-        }
-    }
+    text.extend(result.travellers.iter().map(|found| candidates(&result.lists, found)));
     if result.outcome() == Outcome::Candidates {
         text += "\nA candidate is not a hit: confirm the identity before you act.";
     }
     text
 }
 
-fn to_json(result: &Screening, search_id: &str) -> String {
+pub(super) fn traveller_json(found: &Screened) -> Value {
+    let candidate = |candidate: &pb::Candidate| {
+        let mut value = json::to_value(candidate);
+        value["matchedOn"] = screening::matched_on(candidate).into();
+        value["grade"] = candidate.grade().map(Grade::as_str).into();
+        value
+    };
+    let traveller = &found.traveller;
+    let born = traveller.birth_date.map(|date| json!({ "year": date.year, "month": date.month, "day": date.day }));
+    let documents = traveller.documents.iter();
+    let documents = documents.map(|it| json!({ "type": it.kind, "number": it.number, "country": it.country }));
+    json!({
+        "verdict": verdict(found.outcome(), found.older_data()), "complete": found.reasons.is_empty(), "reasons": found.reasons,
+        "list": found.list, "number": found.number, "line": Some(traveller.line).filter(|line| *line > 0),
+        "role": role(found), "surname": traveller.surname, "given": traveller.given, "birthDate": born,
+        "otherBirthYear": traveller.other_birth_year, "gender": traveller.gender,
+        "nationalities": traveller.nationalities, "documents": Vec::from_iter(documents), "mrz": traveller.mrz,
+        "seat": traveller.seat, "booking": traveller.booking, "warnings": found.warnings,
+        "candidates": Vec::from_iter(found.candidates.iter().map(candidate)),
+        "coincidences": found.coincidences,
+    })
+}
+
+/// Adds the screening to the object `head`.
+pub(super) fn to_json(result: &Screening, mut head: Value) -> String {
     let list = |list: &Manifest| {
         json!({
             "files": list.files, "flight": list.flight, "from": list.from, "to": list.to, "departs": list.departs,
@@ -230,36 +271,14 @@ fn to_json(result: &Screening, search_id: &str) -> String {
             "warnings": list.warnings,
         })
     };
-    let candidate = |candidate: &pb::Candidate| {
-        let mut value = json::to_value(candidate);
-        value["matchedOn"] = screening::matched_on(candidate).into();
-        value["grade"] = candidate.grade().map(Grade::as_str).into();
-        value
-    };
-    let traveller = |found: &Screened| {
-        let traveller = &found.traveller;
-        let born = traveller.birth_date.map(|date| json!({ "year": date.year, "month": date.month, "day": date.day }));
-        let documents = traveller.documents.iter();
-        let documents = documents.map(|it| json!({ "type": it.kind, "number": it.number, "country": it.country }));
-        json!({
-            "verdict": verdict(found.outcome(), found.older_data()), "complete": found.reasons.is_empty(), "reasons": found.reasons,
-            "list": found.list, "number": found.number, "line": Some(traveller.line).filter(|line| *line > 0),
-            "role": role(found), "surname": traveller.surname, "given": traveller.given, "birthDate": born,
-            "otherBirthYear": traveller.other_birth_year, "gender": traveller.gender,
-            "nationalities": traveller.nationalities, "documents": Vec::from_iter(documents), "mrz": traveller.mrz,
-            "seat": traveller.seat, "booking": traveller.booking, "warnings": found.warnings,
-            "candidates": Vec::from_iter(found.candidates.iter().map(candidate)),
-            "coincidences": found.coincidences,
-        })
-    };
-    let head = json!({
-        "searchId": search_id, "verdict": verdict(result.outcome(), result.older_data()), "complete": result.is_complete(),
-        "lists": Vec::from_iter(result.lists.iter().map(list)), "notAsked": result.not_asked(),
-    });
+    head["verdict"] = verdict(result.outcome(), result.older_data()).into();
+    head["complete"] = result.is_complete().into();
+    head["lists"] = result.lists.iter().map(list).collect();
+    head["notAsked"] = json!(result.not_asked());
     // One JSON tree of all travellers would take much more memory than its text.
     let mut text = format!("{head:#}").trim_end_matches(['}', '\n']).to_owned() + ",\n  \"travellers\": [";
     for (index, found) in result.travellers.iter().enumerate() {
-        text += &format!("{}\n{:#}", if index == 0 { "" } else { "," }, traveller(found)).replace('\n', "\n    ");
+        text += &format!("{}\n{:#}", if index == 0 { "" } else { "," }, traveller_json(found)).replace('\n', "\n    ");
     }
     text + "\n  ]\n}"
 }
@@ -274,44 +293,53 @@ fn cell(text: &str) -> String {
     format!("\"{}\"", pieces.collect::<Vec<_>>().join(";").replace('"', "\"\""))
 }
 
+pub(super) const CSV_HEAD: &str = "verdict,list,number,role,surname,given,born,documents,seat,alerts,categories,actions,\
+    scores,reasons,matched_names,matched_on,left_out,not_asked,grades,cleared";
+pub(super) const CSV_COLUMNS: usize = 20;
+/// The index of the column "reasons".
+pub(super) const CSV_REASONS: usize = 13;
+
+pub(super) fn csv_row(cells: impl IntoIterator<Item = String>) -> String {
+    Vec::from_iter(cells.into_iter().map(|text| cell(&text))).join(",")
+}
+
+pub(super) fn csv_cells(lists: &[Manifest], found: &Screened) -> [String; CSV_COLUMNS] {
+    [
+        verdict(found.outcome(), found.older_data()).to_owned(),
+        title(&lists[found.list]),
+        found.number.to_string(),
+        role(found).to_owned(),
+        found.traveller.surname.clone(),
+        found.traveller.given.join(" "),
+        born(found),
+        documents(found),
+        found.traveller.seat.clone(),
+        joined(found, |it| it.alert_id.clone()),
+        joined(found, |it| value(&it.category)),
+        joined(found, |it| value(&it.action)),
+        joined(found, |it| it.score.to_string()),
+        Vec::from_iter(found.reasons.iter().map(String::as_str).chain(found.older_data())).join("; "),
+        joined(found, matched_name),
+        joined(found, |it| screening::matched_on(it).to_owned()),
+        found.coincidences.to_string(),
+        Vec::from_iter(found.not_asked()).join("; "),
+        joined(found, |it| it.grade().map_or("ungraded", Grade::as_str).to_owned()),
+        joined(found, |it| if it.clearance.is_some() { "yes" } else { "no" }.to_owned()),
+    ]
+}
+
 /// One row for each traveller, and one for each incomplete list, so that the file alone never looks clear.
-fn csv(result: &Screening) -> String {
-    let row = |cells: [String; 19]| cells.map(|text| cell(&text)).join(",");
-    let traveller = |found: &Screened| {
-        row([
-            verdict(found.outcome(), found.older_data()).to_owned(),
-            title(&result.lists[found.list]),
-            found.number.to_string(),
-            role(found).to_owned(),
-            found.traveller.surname.clone(),
-            found.traveller.given.join(" "),
-            born(found),
-            documents(found),
-            found.traveller.seat.clone(),
-            joined(found, |it| it.alert_id.clone()),
-            joined(found, |it| value(&it.category)),
-            joined(found, |it| value(&it.action)),
-            joined(found, |it| it.score.to_string()),
-            Vec::from_iter(found.reasons.iter().map(String::as_str).chain(found.older_data())).join("; "),
-            joined(found, matched_name),
-            joined(found, |it| screening::matched_on(it).to_owned()),
-            found.coincidences.to_string(),
-            Vec::from_iter(found.not_asked()).join("; "),
-            joined(found, |it| it.grade().map_or("ungraded", Grade::as_str).to_owned()),
-        ])
-    };
+pub(super) fn csv_rows(result: &Screening) -> impl Iterator<Item = [String; CSV_COLUMNS]> {
+    let traveller = |found| csv_cells(&result.lists, found);
     let list = |list: &Manifest| {
-        let mut cells: [String; 19] = Default::default();
+        let mut cells: [String; CSV_COLUMNS] = Default::default();
         (cells[0], cells[1]) = (Outcome::NotFullySearched.name().to_owned(), title(list));
-        cells[13] = list.problems.join("; ");
-        row(cells)
+        cells[CSV_REASONS] = list.problems.join("; ");
+        cells
     };
-    let head = "verdict,list,number,role,surname,given,born,documents,seat,alerts,categories,actions,scores,reasons,\
-                matched_names,matched_on,left_out,not_asked,grades";
     let (hits, others) = result.travellers.split_at(result.travellers.partition_point(|it| !it.candidates.is_empty()));
     let incomplete = result.lists.iter().filter(|list| !list.problems.is_empty()).map(list);
-    let rows = hits.iter().map(traveller).chain(incomplete).chain(others.iter().map(traveller));
-    [head.to_owned()].into_iter().chain(rows).collect::<Vec<_>>().join("\n")
+    hits.iter().map(traveller).chain(incomplete).chain(others.iter().map(traveller))
 }
 
 #[cfg(test)]

@@ -124,8 +124,8 @@ fn text(sites: &pb::Sites) -> String {
     let report = |it: &pb::UncheckedSearches| {
         let [from, until] = [&it.from, &it.until].map(|time| time.as_ref().map_or("unknown".into(), present::time));
         let searches = if it.searches == 0 { "unknown".into() } else { it.searches.to_string() };
-        [it.node.clone(), from, until, searches, it.reason.clone()]
+        [it.node.clone(), from, until, searches, it.finding_id.clone(), it.reason.clone()]
     };
-    let reports = table(["NODE", "FROM", "UNTIL", "SEARCHES", "REASON"], sites.unchecked.iter().map(report));
+    let reports = table(["NODE", "FROM", "UNTIL", "SEARCHES", "FINDING", "REASON"], sites.unchecked.iter().map(report));
     format!("{text}\n\nSearches of older data that could not be fully checked again:\n{reports}")
 }

@@ -37,7 +37,7 @@ use crate::{
 const NOT_SEARCHED: [&str; 5] = [
     "erased alerts, and ended alerts whose history has been purged",
     "alerts that are held only by a partner's live source",
-    "mentions in free text, hit reports and attachments",
+    "mentions in free text, attachments and hit reports, except a traveller's document number",
     "earlier versions with the same identities and objects as a later one",
     "searches that found no alert, under another spelling or date of birth, or by one forename",
 ];
@@ -71,6 +71,8 @@ struct Part {
     alerts: Vec<Value>,
     accesses: Vec<Value>,
     searches: Vec<Value>,
+    /// The hits in which the person is the traveller. Each names another person's alert, so all are restricted.
+    hits: Option<Vec<Value>>,
 }
 
 struct Inquiry<'a> {
@@ -101,7 +103,7 @@ pub async fn run(app: &App, asked: SubjectAccess) -> Result<Exit, Failure> {
         asked: &asked,
         copies: asked.archives.open(Some(app)).await?,
         report: Part::default(),
-        restricted: Part::default(),
+        restricted: Part { hits: Some(found.hits.iter().map(to_value).collect()), ..Part::default() },
         coverage: Coverage::default(),
     };
     let mut alerts = BTreeMap::new();
@@ -126,11 +128,12 @@ pub async fn run(app: &App, asked: SubjectAccess) -> Result<Exit, Failure> {
     stated_openly["missing"] = open_gaps.map(|(gap, _)| to_value(&pb::AuditGap::from(gap.clone()))).collect();
     stated_openly.as_object_mut().map(|keys| keys.remove("accepted"));
     let parts = [(&report, &stated_openly), (&restricted, &stated)];
-    for (path, (Part { alerts, accesses, searches }, stated)) in paths.iter().zip(parts).rev() {
-        write(
-            path,
-            &json!({ "subject": subject, "alerts": alerts, "accesses": accesses, "searches": searches, "coverage": stated }),
-        )?;
+    for (path, (Part { alerts, accesses, searches, hits }, stated)) in paths.iter().zip(parts).rev() {
+        let mut content = json!({ "subject": subject, "alerts": alerts, "accesses": accesses, "searches": searches, "coverage": stated });
+        if let Some(hits) = hits {
+            content["hits"] = json!(hits);
+        }
+        write(path, &content)?;
     }
     let counts = |part: &Part| json!({ "alerts": part.alerts.len(), "accesses": part.accesses.len(), "searches": part.searches.len() });
     let line = |part: &Part, path: &Path| {
@@ -142,11 +145,12 @@ pub async fn run(app: &App, asked: SubjectAccess) -> Result<Exit, Failure> {
             part.searches.len()
         )
     };
-    let summary = json!({ "report": counts(&report), "restricted": counts(&restricted), "scanned": found.scanned, "coincidences": found.coincidences, "coverage": stated });
+    let summary = json!({ "report": counts(&report), "restricted": counts(&restricted), "hitsAsTraveller": found.hits.len(), "scanned": found.scanned, "coincidences": found.coincidences, "coverage": stated });
     app.output.value(&summary, || {
         facts([
             ("report", line(&report, &paths[0])),
             ("needs a decision", line(&restricted, &paths[1])),
+            ("hits as traveller", found.hits.len().to_string()),
             ("alerts read", found.scanned.to_string()),
             ("not searched", NOT_SEARCHED.join("; ")),
         ])
@@ -185,6 +189,7 @@ impl SubjectAccess {
         let (mut pages, mut all) = (app.client.pages(request), pb::SubjectAccessResponse::default());
         while let Some(page) = pages.next().await.transpose()? {
             all.alerts.extend(page.alerts);
+            all.hits.extend(page.hits);
             all.scanned += page.scanned;
             all.coincidences += page.coincidences;
             all.incomplete.extend(page.incomplete);

@@ -61,6 +61,11 @@ fn a_border_gate_refers_candidates_incomplete_searches_and_errors() {
 }
 
 #[test]
+fn a_flight_is_watched_from_check_in_to_arrival() {
+    cook("A flight from check-in");
+}
+
+#[test]
 fn a_nightly_sync_survives_a_cut_off_file_and_is_undone() {
     cook("A nightly list sync");
 }

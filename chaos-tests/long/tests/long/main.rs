@@ -8,6 +8,7 @@ mod audit_coverage;
 mod audit_export;
 mod audit_sealing;
 mod balancer;
+mod changed_answers;
 mod console;
 mod damaged_state;
 mod demo;

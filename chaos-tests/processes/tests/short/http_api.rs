@@ -58,7 +58,7 @@ async fn the_examples_for_other_languages_work() {
         return;
     }
     // The harness and the first request below do what the page's first block does, on free ports.
-    let [_setup, search, grpcurl, batch, cancel] = blocks("sh");
+    let [_setup, search, grpcurl, batch, watch, cancel] = blocks("sh");
     let ([found, screened], [python]) = (blocks("json"), blocks("python"));
     let cluster = start(three()).await;
     let alert: Value = serde_json::from_str(include_str!("../../../../client/examples/missing-person.json")).unwrap();
@@ -72,6 +72,9 @@ async fn the_examples_for_other_languages_work() {
     assert_shows(&over_http, found);
     assert_eq!(over_http["sources"][0]["candidates"][0]["alertId"], id);
     assert_shows(&shell(&cluster, batch), screened);
+    let first = shell(&cluster, watch);
+    assert_shows(&first["answers"], r#"[{"isFirst": true, "result": {"key": "seat-12A", "verdict": "NO_HIT"}}]"#);
+    assert_eq!(shell(&cluster, &format!("TOKEN={}\n{watch}", first["token"]))["answers"], json!([]));
     if !is_missing("grpcurl") {
         let over_grpc = shell(&cluster, grpcurl);
         assert_eq!([&over_grpc["verdict"], &over_http["verdict"]], ["CANDIDATES"; 2]);

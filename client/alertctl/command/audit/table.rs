@@ -131,7 +131,7 @@ fn in_words(field: &str, value: &Value, alert_id: &str, words: &mut Vec<String>)
         words.push(format!("{} {text}", String::from_iter(field.chars().flat_map(spaced))));
     };
     match value {
-        _ if ["read", "pageSize", "pageToken", "list"].contains(&field) => {}
+        _ if ["read", "pageSize", "pageToken", "token", "list"].contains(&field) => {}
         Value::Null => {}
         Value::String(text) if text == alert_id => {}
         Value::String(text) => add(text),

@@ -92,12 +92,12 @@ pub fn cells<T: AsRef<str>>(values: impl IntoIterator<Item = T>) -> Markup {
     html! { @for value in values { td { (one_line(value.as_ref())) } } }
 }
 
-/// The rows of a candidate or a record. Warnings and the action are emphasised.
+/// The rows of a candidate or a record. Warnings, the action and a clearance are emphasised.
 pub fn rows<'a>(rows: impl IntoIterator<Item = &'a Row>) -> Markup {
     html! {
         dl {
             @for row in rows {
-                div.detail[row.is_detail].warning[is_warning(row)].action[is_action(row)] {
+                div.detail[row.is_detail].warning[is_warning(row)].action[is_action(row)].cleared[row.label == "CLEARED"] {
                     dt { (match row.label.as_str() {
                         "why" => "Why it matched",
                         _ if is_action(row) => "Action to take",

@@ -1,6 +1,7 @@
 //! Parts of a result that searches and passenger lists share.
 
-use alert_client::{pb, present};
+use alert_client::{pb, present, prost::Message};
+use data_encoding::BASE64;
 use maud::{Markup, html};
 
 use super::search::QUERY_FIELDS;
@@ -22,9 +23,19 @@ pub struct Origin<'a> {
     pub receipt: &'a str,
     /// Set if several sources answered.
     pub source_name: Option<&'a str>,
-    /// The position in an upload, or empty. The record then opens in a new tab, because the result of an upload cannot
-    /// be shown again.
-    pub traveller: &'a str,
+    /// Who was searched for. With a list, the record opens in a new tab, because the result of an upload cannot be shown
+    /// again.
+    pub traveller: Option<&'a pb::Traveller>,
+}
+
+/// The value of the hidden field "traveller".
+pub fn traveller_field(traveller: Option<&pb::Traveller>) -> String {
+    traveller.map(|it| BASE64.encode(&it.encode_to_vec())).unwrap_or_default()
+}
+
+/// The traveller in that field.
+pub fn traveller(form: &Form) -> Option<pb::Traveller> {
+    pb::Traveller::decode(&BASE64.decode(form.given("traveller")?.as_bytes()).ok()?[..]).ok()
 }
 
 pub fn not_fully_searched(reasons: &[String]) -> Markup {
@@ -35,8 +46,9 @@ pub fn not_fully_searched(reasons: &[String]) -> Markup {
 /// One candidate, with the button that opens its record.
 pub fn card(form: &Form, candidate: &pb::Candidate, origin: &Origin<'_>) -> Markup {
     let sheet = present::candidate_sheet(candidate);
-    let (version, is_from_list) = (candidate.version.to_string(), !origin.traveller.is_empty());
-    let values = [&candidate.alert_id, &version, origin.search_id, origin.receipt, origin.traveller];
+    let (version, traveller) = (candidate.version.to_string(), traveller_field(origin.traveller));
+    let is_from_list = origin.traveller.is_some_and(|it| !it.list.is_empty());
+    let values = [&candidate.alert_id, &version, origin.search_id, origin.receipt, &traveller];
     html! {
         article.candidate {
             h3 { (sheet.heading) }

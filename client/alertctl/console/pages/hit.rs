@@ -1,16 +1,17 @@
-//! One hit with its conversation, and the form to answer it or add a message.
+//! One hit with its conversation, and the forms to answer it, add a message, or mark notices as read.
 
 use alert_client::{AlertClient, Error, pb, present};
 use alert_cluster_config::identity::roles::BUREAU;
 use maud::{Markup, html};
 use uuid::Uuid;
 
+use super::candidates;
 use crate::{
     console::{
         Console,
         form::Form,
         html::{
-            Page, code, facts,
+            Page, code, count, facts,
             fields::post,
             panel::{self, Tone, panel},
             time,
@@ -22,14 +23,21 @@ use crate::{
 
 pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
     let client = &console.app.client;
-    let notice = match form.get("send") {
+    let outcome = match form.get("send") {
         "" => html! {},
+        "read" => match mark_as_read(client, &form).await {
+            Ok(_) => panel(Tone::Clear, "Marked as read", html! {}),
+            Err(error) => panel::failure("Not marked as read", error),
+        },
         _ if form.get("text").is_empty() => {
             form.errors.push(("text", "Enter a message".to_owned()));
             panel(Tone::Failed, "Not sent", form.error_list())
         }
         _ => match send(client, &form).await {
-            Ok(()) => {
+            Ok(response) if inbox::is_discarded(form.get("text"), &response) => {
+                panel(Tone::Caution, "Your message is not stored", html! { p { (inbox::DISCARDED) } })
+            }
+            Ok(_) => {
                 ["text", "key"].into_iter().for_each(|name| form.set(name, ""));
                 panel(Tone::Clear, "Your message is stored", html! {})
             }
@@ -41,11 +49,13 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
         form.set("key", Uuid::now_v7().to_string());
     }
     let mut may_answer = console.caller().is_none_or(|caller| caller.role == BUREAU);
+    let mut notices = html! {};
     let shown = match client.hit(pb::GetHitRequest { hit_id: form.text("hit"), ..Default::default() }).await {
         Ok(response) => {
             let hit = response.hit.unwrap_or_default();
             let deliveries = Deliveries::after_write(client, &hit).await;
             let entry = inbox::entry(client, &hit).await;
+            notices = unread(console, &entry);
             // The owner abroad answers a hit that has reached it.
             may_answer &= entry.due_at.is_some() && (!deliveries.is_foreign(&hit) || deliveries.is_waiting(&hit));
             content(
@@ -62,20 +72,45 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
         @if may_answer { button #answer name="send" value="answer" { "Send as the answer" } " " }
         button #say .secondary name="send" value="say" { "Send as a message" }
     };
-    let body =
-        html! { p { a href="hits" { "Back to the hits" } } (notice) (shown) div.narrow { (post("hit", fields)) } };
+    let body = html! { p { a href="hits" { "Back to the hits" } } (notices) (outcome) (shown) div.narrow { (post("hit", fields)) } };
     Page { title: "Hit", section: "hits", body }
 }
 
-/// A form that is sent twice adds one message.
-async fn send(client: &AlertClient, form: &Form) -> Result<(), Error> {
+/// The unread notices, with a button for their reporter. It names exactly these, so a later one stays unread.
+pub fn unread(console: &Console<'_>, entry: &pb::InboxEntry) -> Markup {
+    let (notices, hit) = (inbox::unread(entry), entry.hit.clone().unwrap_or_default());
+    if notices.is_empty() {
+        return html! {};
+    }
+    let reporter = (hit.reported_by.unwrap_or_default().code, hit.reporting_authority.unwrap_or_default().value);
+    let is_reporter = console.caller().is_none_or(|it| (&it.country, &it.authority) == (&reporter.0, &reporter.1));
+    let button = html! {
+        input type="hidden" name="hit" value=(hit.id);
+        input type="hidden" name="notices" value=(inbox::ids(&notices));
+        button #read name="send" value="read" { "Mark as read" }
+    };
+    let body = html! {
+        @for notice in &notices { p { strong { (notice.heading) } br; (notice.text) } }
+        @if is_reporter { (post("hit", button)) } @else { p { "The reporter has not confirmed reading this." } }
+    };
+    panel(Tone::Caution, &count(notices.len(), "unread notice"), body)
+}
+
+async fn mark_as_read(client: &AlertClient, form: &Form) -> Result<pb::HitResponse, Error> {
+    let notice_ids = form.get("notices").split(' ').filter_map(|id| id.parse().ok()).collect();
+    let (context, hit_id) = (Some(form.context()), form.text("hit"));
+    client.converse(pb::ConverseRequest { context, hit_id, notice_ids, text: String::new() }).await
+}
+
+/// A form that is sent twice adds one message. It marks no notice as read.
+async fn send(client: &AlertClient, form: &Form) -> Result<pb::HitResponse, Error> {
     let key = blake3::hash(["hit", "key", "send", "text"].map(|name| form.get(name)).join(" ").as_bytes());
     let request_id = Some(pb::RequestId { session: key.as_bytes()[..16].to_vec(), sequence: 1 });
     let context = Some(pb::CallContext { request_id, ..form.context() });
     let (hit_id, text) = (form.text("hit"), form.text("text"));
     match form.get("send") {
-        "answer" => client.answer_hit(pb::AnswerHitRequest { context, hit_id, text }).await.map(drop),
-        _ => client.converse(pb::ConverseRequest { context, hit_id, text }).await.map(drop),
+        "answer" => client.answer_hit(pb::AnswerHitRequest { context, hit_id, text }).await,
+        _ => client.converse(pb::ConverseRequest { context, hit_id, text, notice_ids: Vec::new() }).await,
     }
 }
 
@@ -95,6 +130,7 @@ fn content(hit: &pb::Hit, words: Words, deliveries: &Deliveries) -> Markup {
             input type="hidden" name="alert" value=(hit.alert_id);
             input type="hidden" name="version" value=(hit.version_seen);
             input type="hidden" name="search-id" value=(hit.search_id);
+            input type="hidden" name="traveller" value=(candidates::traveller_field(hit.traveller.as_ref()));
             button.secondary { "Open the record (new tab)" }
         }
         h2 { "Conversation" }
@@ -122,6 +158,7 @@ pub fn details(hit: &pb::Hit) -> Markup {
     facts([
         ("Hit", hit.id.clone()),
         ("Alert", format!("{} version {}", hit.alert_id, hit.version_seen)),
+        ("Traveller", hit.traveller.as_ref().map(present::traveller).unwrap_or_default()),
         ("Outcome", code(&hit.outcome)),
         ("Reported by", format!("{by} {}, {}", code(&hit.reporting_authority), time(&hit.reported_at))),
         ("Place", present::summary(&pb::Place { country: None, ..place.clone() })),

@@ -14,7 +14,7 @@ use crate::{
         Console,
         form::{FieldError, Form},
         html::{
-            Page, code,
+            Page, code, facts,
             fields::post,
             panel::{
                 Tone, panel, {self},
@@ -22,6 +22,7 @@ use crate::{
         },
     },
     deliveries::Deliveries,
+    inbox, traveller,
 };
 
 /// The default outcomes, for partners, who may not read the code lists.
@@ -51,6 +52,7 @@ pub fn fields(console: &Console<'_>, form: &Form) -> Markup {
     }
     let fields = html! {
         (candidates::candidate_fields(form))
+        (facts(candidates::traveller(form).map(|it| ("Traveller", present::traveller(&it)))))
         (form.select("outcome", "Outcome", "Choose an outcome", &outcomes))
         (form.input("place", "Place", "For example, Dover Eastern Docks, lane 4"))
         (form.input("country", "Country (optional)", ""))
@@ -76,13 +78,13 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
     if !form.errors.is_empty() {
         return again(&form, panel(Tone::Failed, "Not reported", form.error_list()));
     }
-    let (client, context, traveller) = (&console.app.client, form.context(), form.text("traveller"));
+    let (client, context) = (&console.app.client, form.context());
     // The request id covers concurrent submissions, but the store forgets it after an hour.
     // A failed lookup must not keep a hit from being reported.
-    if let Ok(Some(earlier)) = earlier(client, &context, &hit, &traveller).await {
+    if let Ok(Some(earlier)) = earlier(client, &context, &hit, |it| repeats(&hit, it)).await {
         return again(&form, already_reported(&earlier));
     }
-    let keyed = pb::CallContext { request_id: Some(request_id(&hit, &traveller)), ..context.clone() };
+    let keyed = pb::CallContext { request_id: Some(request_id(&hit)), ..context.clone() };
     let mut error = match client.report_hit(pb::ReportHitRequest { context: Some(keyed), hit: Some(hit.clone()) }).await
     {
         Ok(response) => {
@@ -92,12 +94,17 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
                 panel(Tone::Clear, "Hit reported", html! { p { "The alert's owner can now read your report." } })
             });
             let next = html! { p { "The answer will appear under " a href="hits" { "Hits" } "." } };
-            return page(&form, html! { (done) (next) (hit::details(&hit)) });
+            return page(
+                &form,
+                html! { (hit::unread(console, &inbox::plain(&hit))) (done) (next) (hit::details(&hit)) },
+            );
         }
         Err(error) => error,
     };
     if matches!(error.code.as_str(), codes::REQUEST_ID_REUSED | codes::REQUEST_EXPIRED) {
-        match earlier(client, &context, &hit, &traveller).await {
+        // The request id has the traveller. Before feature version 6, the stored hit has none.
+        let is_repeated = |it: &pb::Hit| repeats(&hit, it) || it.traveller.is_none() && has_same_outcome(&hit, it);
+        match earlier(client, &context, &hit, is_repeated).await {
             Ok(Some(earlier)) => return again(&form, already_reported(&earlier)),
             Ok(None) => {}
             // An earlier submission arrived, and its result is unknown.
@@ -143,11 +150,7 @@ fn hit(form: &mut Form) -> pb::Hit {
         ..Default::default()
     };
     // Not every outcome needs a report, but a report needs a time.
-    let mut report = Some(report).filter(|report| *report != pb::HitReport::default());
-    // All travellers of an upload share one search id, and several may match one alert.
-    if let (Some(report), Some(traveller)) = (&mut report, form.given("traveller")) {
-        report.circumstances = format!("{traveller} {}", report.circumstances).trim_end().to_owned();
-    }
+    let report = Some(report).filter(|report| *report != pb::HitReport::default());
     pb::Hit {
         alert_id: form.text("alert"),
         version_seen: form.get("version").parse().unwrap_or_default(),
@@ -155,34 +158,39 @@ fn hit(form: &mut Form) -> pb::Hit {
         receipt: form.text("receipt"),
         outcome: code_if("hit-outcome", form.given("outcome")),
         reason_not_possible: form.text("reason"),
+        traveller: candidates::traveller(form),
         report: report.map(|it| pb::HitReport { time: it.time.or_else(|| Some(SystemTime::now().into())), ..it }),
         ..Default::default()
     }
 }
 
-fn request_id(hit: &pb::Hit, traveller: &str) -> pb::RequestId {
+fn request_id(hit: &pb::Hit) -> pb::RequestId {
+    let traveller = candidates::traveller_field(hit.traveller.as_ref());
     let key = format!("console hit {} {} {} {traveller}", hit.search_id, hit.alert_id, code(&hit.outcome));
     let key = blake3::hash(key.as_bytes());
     pb::RequestId { session: key.as_bytes()[..16].to_vec(), sequence: 1 }
 }
 
-/// The stored hit that `hit` would repeat.
+/// The latest stored hit on the alert of `hit` that `is_repeated`.
 async fn earlier(
     client: &AlertClient,
     context: &pb::CallContext,
     hit: &pb::Hit,
-    traveller: &str,
+    is_repeated: impl Fn(&pb::Hit) -> bool,
 ) -> Result<Option<pb::Hit>, Error> {
     let request =
         pb::ListHitsRequest { context: Some(context.clone()), alert_id: hit.alert_id.clone(), ..Default::default() };
-    Ok(hits::list(client, request, |stored| repeats(hit, traveller, stored)).await?.hits.pop())
+    Ok(hits::list(client, request, is_repeated).await?.hits.pop())
 }
 
-/// Compares two hits on one alert. A hit without a report does not name its traveller.
-fn repeats(hit: &pb::Hit, traveller: &str, stored: &pb::Hit) -> bool {
-    let circumstances = stored.report.as_ref().map_or("", |report| &report.circumstances);
-    let is_same_traveller = hit.report.is_none() || circumstances.starts_with(traveller);
-    stored.search_id == hit.search_id && stored.outcome == hit.outcome && is_same_traveller
+/// Compares two hits on one alert. All travellers of an upload share one search id, and several may match one alert.
+fn repeats(hit: &pb::Hit, stored: &pb::Hit) -> bool {
+    let is_from_list = hit.traveller.as_ref().is_some_and(|it| !it.list.is_empty());
+    has_same_outcome(hit, stored) && (!is_from_list || traveller::is_same(&hit.traveller, &stored.traveller))
+}
+
+fn has_same_outcome(hit: &pb::Hit, stored: &pb::Hit) -> bool {
+    stored.search_id == hit.search_id && stored.outcome == hit.outcome
 }
 
 fn already_reported(stored: &pb::Hit) -> Markup {
@@ -198,18 +206,19 @@ mod tests {
 
     #[test]
     fn two_travellers_who_match_one_alert_give_two_hits() {
-        let reported = |traveller: &str, place: &str| {
-            let mut form = Form::from_urlencoded(b"search-id=s&alert=a&outcome=confirmed&circumstances=Held");
-            form.set("traveller", traveller);
-            form.set("place", place);
+        let reported = |list: &str, position: &str, reason: &str| {
+            let mut form = Form::from_urlencoded(b"search-id=s&alert=a&outcome=not-possible");
+            let traveller = pb::Traveller { list: list.into(), position: position.into(), ..Default::default() };
+            form.set("traveller", candidates::traveller_field(Some(&traveller)));
+            form.set("reason", reason);
             hit(&mut form)
         };
-        let (first, other) = ("List 1, traveller 12.", "List 1, traveller 1.");
-        let stored = reported(first, "Dover");
-        assert_eq!(stored.report.as_ref().unwrap().circumstances, "List 1, traveller 12. Held");
-        assert!(repeats(&reported(first, "Dover, lane 4"), first, &stored));
-        assert!(!repeats(&reported(other, "Dover"), other, &stored));
-        assert_ne!(request_id(&stored, first), request_id(&stored, other));
-        assert!(repeats(&reported("", "Dover, lane 4"), "", &reported("", "Dover")), "a single search");
+        let (stored, other) = (reported("ZZ12", "12", "left"), reported("ZZ12", "1", "left"));
+        assert_eq!((&stored.report, &*stored.traveller.as_ref().unwrap().position), (&None, "12"));
+        assert!(repeats(&reported("ZZ12", "12", "had left"), &stored));
+        assert!(!repeats(&other, &stored));
+        assert_ne!(request_id(&stored), request_id(&other));
+        let single = reported("", "", "left");
+        assert!(repeats(&reported("", "", "had left"), &pb::Hit { traveller: None, ..single }), "a single search");
     }
 }

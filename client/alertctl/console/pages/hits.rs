@@ -1,10 +1,11 @@
-//! The inbox: hits that wait for either side, most urgent first, and recently answered ones.
+//! The inbox: unread notices, open findings, the hits that wait for either side, and recently answered ones.
 
 use alert_client::{AlertClient, Error, StreamExt, codes, pb, present};
 use data_encoding::HEXLOWER;
 use jiff::Timestamp;
 use maud::{Markup, html};
 
+use super::finding;
 use crate::{
     command::sources::age,
     console::{
@@ -20,6 +21,7 @@ use crate::{
         limits::ROWS_MAX,
     },
     deliveries::Deliveries,
+    findings,
     inbox::{self, Words},
 };
 
@@ -51,18 +53,23 @@ fn overdue_s(entry: &pb::InboxEntry, now_s: i64) -> Option<i64> {
     (now_s >= due.seconds).then(|| now_s - due.seconds)
 }
 
-/// With a cursor in `form`, the page is empty unless a hit has changed. So an idle tab adds nothing to the audit log.
+/// With a cursor in `form`, the page is empty unless a hit or a finding has changed. So an idle tab adds nothing to the
+/// audit log.
 pub async fn inbox(console: &Console<'_>, form: &Form) -> Page {
     let (client, now_s) = (&console.app.client, Timestamp::now().as_second());
     let page = |body| Page { title: "Hits", section: "hits", body };
     let cursor = HEXLOWER.decode(form.get("cursor").as_bytes()).unwrap_or_default();
     let changes = client.hit_changes(pb::ListHitChangesRequest { cursor, ..Default::default() }).await.ok();
     let cursor = changes.as_ref().map(|changes| HEXLOWER.encode(&changes.cursor)).unwrap_or_default();
-    if changes.is_some_and(|changes| !changes.is_reset && changes.hit_ids.is_empty()) {
+    if changes.is_some_and(|changes| !changes.is_reset && changes.hit_ids.is_empty() && changes.finding_ids.is_empty())
+    {
         return page(live("hits", &cursor, html! {}));
     }
     page(match load(client, now_s).await {
-        Ok((response, deliveries)) => live("hits", &cursor, content(response, &deliveries, now_s)),
+        Ok((response, deliveries)) => {
+            let findings = finding::open(response.open_findings, findings::open(client, &response, ROWS_MAX).await);
+            live("hits", &cursor, html! { (unread(&response)) (findings) (content(response, &deliveries, now_s)) })
+        }
         Err(error) if error.code == codes::NOT_PERMITTED => panel::failure("The hits could not be listed", error),
         Err(error) => {
             live("hits", "", live_panel(Tone::Failed, "The hits could not be listed", panel::cause(&error.into())))
@@ -88,6 +95,19 @@ async fn load(client: &AlertClient, now_s: i64) -> Result<(pb::Inbox, Deliveries
     inbox::append(client, &mut all.entries, &answered).await?;
     let deliveries = Deliveries::of(client, &inbox::hits(&all.entries)).await?;
     Ok((all, deliveries))
+}
+
+/// Only a hit's own page can mark a notice as read, because this one changes while it is read.
+fn unread(response: &pb::Inbox) -> Markup {
+    let of_entry = |entry| inbox::unread(entry).into_iter().map(move |notice| (Words::of(entry), notice));
+    let notices = Vec::from_iter(response.entries.iter().flat_map(of_entry));
+    let body = html! {
+        @for (words, notice) in &notices {
+            p { strong { (words.subject) " " (notice.heading) } br; (notice.text) }
+        }
+        p { "Open the hit to mark its notices as read." }
+    };
+    html! { @if !notices.is_empty() { (live_panel(Tone::Caution, &count(notices.len(), "unread notice"), body)) } }
 }
 
 fn content(response: pb::Inbox, deliveries: &Deliveries, now_s: i64) -> Markup {
@@ -125,10 +145,11 @@ fn row(entry: &pb::InboxEntry, deliveries: &Deliveries, now_s: i64) -> Markup {
                 @if let Some(seconds) = overdue_s(entry, now_s) {
                     " " (tag(Tone::Caution, &format!("Overdue by {}", age(seconds))))
                 }
+                @if !entry.unread_notices.is_empty() { " " (tag(Tone::Caution, "Unread notice")) }
                 @if deliveries.is_waiting(hit) { " " (tag(Tone::Caution, "Not delivered")) }
             }
             (cells([time(&entry.due_at.or(hit.answered_at.filter(|_| entry.turn() == pb::HitTurn::Nobody)))]))
-            td { (subject) div { (words.category) } }
+            td { (subject) div { (words.category) } @if !words.traveller.is_empty() { div { "Traveller: " (words.traveller) } } }
             td { (present::one_line(&code(&hit.outcome))) div { (words.place) } }
             td { (present::one_line(&by)) div { (words.officer) } div { (words.contact) } }
             td { button.secondary id={ "hit-" (hit.id) } name="hit" value=(hit.id) {

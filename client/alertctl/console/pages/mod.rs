@@ -3,6 +3,7 @@
 mod audit;
 mod candidates;
 pub mod cluster;
+mod finding;
 mod hit;
 mod hit_report;
 mod hits;
@@ -60,7 +61,7 @@ pub async fn get(console: &Console<'_>, path: &str) -> Option<Page> {
         // The last two have lost their form, for example in a restored tab.
         "search" | "record" | "report" => search::page(console, &blank, html! {}),
         "screen" => screen::page(console, &blank, html! {}),
-        "hits" | "hit" => hits::inbox(console, &blank).await,
+        "hits" | "hit" | "finding" => hits::inbox(console, &blank).await,
         "cluster" => cluster::page(console).await,
         "agreements" => policy::agreements(console).await,
         "sources" => policy::sources(console).await,
@@ -80,6 +81,7 @@ pub async fn post(console: &Console<'_>, path: &str, form: Form) -> Option<Page>
         "report" => hit_report::submit(console, form).await,
         "hits" => hits::inbox(console, &form).await,
         "hit" => hit::submit(console, form).await,
+        "finding" => finding::submit(console, form).await,
         "who-saw" => audit::submit(audit::Kind::WhoSaw, console, form).await,
         "requests" => audit::submit(audit::Kind::Requests, console, form).await,
         "receipt" => audit::submit(audit::Kind::Receipt, console, form).await,

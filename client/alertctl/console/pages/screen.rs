@@ -5,7 +5,7 @@ use std::{io::Cursor, mem::take};
 use alert_client::{
     BatchOptions, pb, present,
     screening::{
-        Outcome, Screened, Screening, {self},
+        Outcome, Screened, Screening, title, {self},
     },
 };
 use maud::{Markup, html};
@@ -15,7 +15,7 @@ use super::candidates::{
     Origin, {self},
 };
 use crate::{
-    command::screen::{born, details, documents, position, title},
+    command::screen::{born, details, documents, position},
     console::{
         Console,
         form::Form,
@@ -145,8 +145,8 @@ fn results(form: &Form, search_id: &str, screening: &Screening) -> Markup {
         @for found in travellers.iter().filter(|found| !found.candidates.is_empty()) {
             @let traveller = format!("{}: {} {}", position(found), found.traveller.name(), born(found));
             h2 { "Traveller " (present::one_line(&traveller)) }
-            @let place = format!("List {}, traveller {}.", found.list + 1, found.number);
-            @let origin = Origin { search_id, receipt: "", source_name: None, traveller: &place };
+            @let reported = found.for_report(lists);
+            @let origin = Origin { search_id, receipt: "", source_name: None, traveller: Some(&reported) };
             @for candidate in &found.candidates { (candidates::card(form, candidate, &origin)) }
         }
         @if !travellers.is_empty() {

@@ -94,14 +94,14 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
         return page(console, &form, panel::not_searched(form.error_list()));
     }
     let search_id = Uuid::now_v7().to_string();
-    let echoes = country_echoes(&query);
+    let (echoes, traveller) = (country_echoes(&query), query.traveller());
     let context = Some(pb::CallContext { search_id: search_id.clone(), ..form.context() });
     let results = match console.app.client.search(pb::SearchRequest { context, ..pb::SearchRequest::new(query) }).await
     {
         Ok(mut response) => {
             let found = response.sources.iter_mut().flat_map(|it| &mut it.candidates);
             console.code_lists.instruct(&console.app.client, found).await;
-            results(&form, &search_id, &response, &echoes)
+            results(&form, &search_id, &response, &echoes, traveller.as_ref())
         }
         Err(error) => panel::not_searched(panel::cause(&error.into())),
     };
@@ -147,7 +147,13 @@ fn query(form: &mut Form) -> pb::Query {
     query
 }
 
-fn results(form: &Form, search_id: &str, response: &pb::SearchResponse, echoes: &[String]) -> Markup {
+fn results(
+    form: &Form,
+    search_id: &str,
+    response: &pb::SearchResponse,
+    echoes: &[String],
+    traveller: Option<&pb::Traveller>,
+) -> Markup {
     let receipt = response.answer.as_ref().map_or("", |answer| &answer.receipt);
     let notes = present::query_notes(&response.warnings).chain(echoes.iter().cloned()).collect::<Vec<_>>();
     let terms = QUERY_FIELDS.iter().filter(|name| **name != "namesakes").filter_map(|name| form.given(name));
@@ -169,7 +175,7 @@ fn results(form: &Form, search_id: &str, response: &pb::SearchResponse, echoes: 
         @if !notes.is_empty() { div.inset { h2 { "Notes on your search" } (list(notes)) } }
         @for (source, candidate) in present::strong_first(&response.sources) {
             @let source_name = (response.sources.len() > 1).then_some(source.source.as_str());
-            (candidates::card(form, candidate, &Origin { search_id, receipt, source_name, traveller: "" }))
+            (candidates::card(form, candidate, &Origin { search_id, receipt, source_name, traveller }))
         }
         (table("Sources", &["Source", "Search", "Candidates", "Data as of"], sources))
         (provenance(&response.answer))

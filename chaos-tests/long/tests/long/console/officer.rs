@@ -13,8 +13,9 @@ use serde_json::json;
 
 use super::{Console, browser::Browser, start};
 use crate::{
+    changed_answers::{show_a_cancelled_alert, until_enabled},
     desk::{Desk, Form},
-    stage::{LIMIT, bureau, ours},
+    stage::{LIMIT, bureau, ours, three},
 };
 
 const MARKUP: &str = r#""><img src=x onerror=alert(1)><b>Vexmarrow</b>"#;
@@ -267,4 +268,92 @@ async fn results_are_unambiguous_and_limited_to_the_role() {
     for (a, b) in [(&no_hit, &incomplete), (&no_hit, &refused), (&incomplete, &refused)] {
         assert!(a.iter().zip(b).all(|(a, b)| a != b), "words, colour, border and icon all differ: {a:?} {b:?}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn travellers_have_their_own_hits_and_only_a_button_marks_a_notice_as_read() {
+    let Some(mut browser) = Browser::start("the console's travellers and notices") else { return };
+    let cluster = start(LocalCluster::builder().nodes(1)).await;
+    let (desk, owner) = (Desk::new(&cluster), bureau(&cluster));
+    until_enabled(&cluster).await;
+    let alert_id = create_wanted(&owner).await;
+    let console = Console::start(&desk, "search");
+    browser.open(&console.url);
+
+    let person = [("name", "Tamsin Quenthorpe"), ("born", "23/11/1987"), ("document", "700100200")];
+    search(&mut browser, &person);
+    browser.click(".candidate button");
+    browser.fill(&[("outcome", "not-the-subject")]);
+    browser.click("#send");
+    browser.shows(&["Hit reported", "document 700100200"]);
+    browser.click("#back");
+    browser.shows(&["1 candidate", "ARREST", "the holder of document 700100200"]);
+    browser.wait("document.querySelector('.cleared')");
+    browser.inspect("cleared");
+
+    // One upload, and for each traveller a report without a place.
+    let row = "Quenthorpe,Tamsin,23/11/1987\n";
+    browser.click("nav a[href=screen]");
+    browser.upload("files", &desk.file("flight.csv", format!("Surname,Given names,Date of birth\n{row}{row}")));
+    browser.click("#screen");
+    let forms = browser.eval(
+        "[...document.querySelectorAll('.candidate form')].map((it) => String(new URLSearchParams(new FormData(it))))",
+    );
+    for (index, expected) in [(0, "Hit reported"), (1, "Hit reported"), (1, "Already reported")] {
+        let body = format!("new URLSearchParams({} + '&outcome=not-possible&reason=left')", forms[index]);
+        let page =
+            browser.eval(&format!("fetch('report', {{ method: 'POST', body: {body} }}).then((it) => it.text())"));
+        assert!(page.as_str().unwrap().contains(expected), "{page}");
+    }
+    let hits = owner.hits(pb::ListHitsRequest::default()).await.unwrap().hits;
+    assert_eq!(Vec::from_iter(hits.iter().map(|it| &it.traveller.as_ref().unwrap().position)), ["", "1", "2"]);
+    browser.click("nav a[href=hits]");
+    browser.shows(&["no. 1 of flight.csv", "no. 2 of flight.csv"]);
+
+    // The alert ends while the hit's page is open.
+    browser.click(&format!("#hit-{}", hits[1].id));
+    desk.done("bureau", Form::Table, &["cancel", &alert_id, "--reason", "revoked", "--yes"]);
+    browser.fill(&[("text", "She is still here.")]);
+    browser.click("#say");
+    browser.shows(&["Your message is stored", "This alert has ended", "no. 1 of flight.csv"]);
+    assert_eq!(verdict(&mut browser)[0], "1 unread notice");
+    browser.inspect("notice");
+    browser.click("#read");
+    assert_eq!(verdict(&mut browser)[0], "Marked as read");
+    browser.click("nav a[href=hits]");
+    let heading = browser.eval("document.querySelector('#live h2').textContent");
+    assert_eq!(heading, "1 unread notice", "that of the other traveller");
+    browser.inspect("hits-with-notice");
+
+    browser.click(&format!("#hit-{}", hits[2].id));
+    desk.done("bureau", Form::Table, &["erase", &alert_id, "--ground", "order", "--yes"]);
+    browser.fill(&[("text", "Released.")]);
+    browser.click("#say");
+    browser.shows(&["Your message is not stored"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_bureau_closes_a_finding_and_an_open_page_drops_it() {
+    let Some(mut browser) = Browser::start("the console's findings") else { return };
+    let cluster = start(three()).await;
+    let desk = Desk::new(&cluster);
+    let button = format!("#finding-{}", show_a_cancelled_alert(&desk).await);
+    let console = Console::start(&desk, "bureau");
+    browser.open(&console.url);
+    browser.click("nav a[href=hits]");
+    browser.shows(&["open finding", "wrongly shown"]);
+    browser.inspect("hits-with-finding");
+    browser.click(&button);
+    browser.click("#close");
+    browser.shows(&["Not closed", "search-desk"]);
+    browser.inspect("finding");
+    browser.fill(&[("note", "Released at once.")]);
+    let form = browser.eval("String(new URLSearchParams(new FormData(document.getElementById('close').form)))");
+
+    // Another tab sends the form.
+    browser.click("nav a[href=hits]");
+    let body = format!("new URLSearchParams({form} + '&close=yes')");
+    let page = browser.eval(&format!("fetch('finding', {{ method: 'POST', body: {body} }}).then((it) => it.text())"));
+    assert!(page.as_str().unwrap().contains("The finding is closed"), "{page}");
+    browser.wait(&format!("!document.querySelector('{button}')"));
 }
