@@ -137,7 +137,7 @@ async fn propose(node: &RaftNode, audit: &AuditLog, report: Report) -> Option<bo
         }
         Report::Finding(bytes) => {
             let finding = pb::Finding::decode(&bytes[..]).ok()?;
-            let detail = format!("finding {} about searches on {}", id_of(&finding), finding.node);
+            let detail = format!("a finding about {} searches on {}", finding.searches.len(), finding.node);
             (None, SiteCommand::ReportFinding { finding: bytes }, detail)
         }
     };

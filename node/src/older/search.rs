@@ -80,6 +80,7 @@ impl Checked {
                 query,
                 authority: search.authority.clone(),
                 searches: vec![search],
+                is_of_open_searches: self.search.caller().is_some_and(|it| !it.role.sees_covert()),
                 ..finding
             });
         }

@@ -7,7 +7,10 @@ use std::{
 
 use alert_core::{
     alert::{AlertId, Label, LabelId, RuleSet, Sight, Viewer},
-    search::{LabelSource, Normaliser, sieve::SingleIndex},
+    search::{
+        LabelSource, Normaliser,
+        sieve::{Sieve, SingleIndex},
+    },
     state::{FLOOR_LEVEL, Meta, Origin, RuleCache, View, ViewError, read_command_level, read_label, read_version},
 };
 use parking_lot::{Mutex, RwLock};
@@ -19,6 +22,9 @@ use super::{
 use crate::errors::{ApiError, ApiResult, ErrorCode};
 
 const CHANGED_ALERTS_MAX: usize = 1024;
+const SIEVES_BYTES_MAX: usize = 256 << 20;
+/// A sieve that no call has asked for in this time makes room for a new one.
+const SIEVE_IDLE_MS: u64 = 60_000;
 
 /// Rules by the revision at which they last changed; labels by number.
 #[derive(Default)]
@@ -31,6 +37,14 @@ pub struct Caches {
     pub viewers: Viewers,
     /// The versions that the latest revisions made, by epoch, revision and normaliser. Every list under watch needs each.
     changed: Mutex<BTreeMap<(u64, u64, u32), Arc<SingleIndex>>>,
+    /// By the hash of a list and of its basis. A caller that polls would otherwise pay for one in each call.
+    sieves: Mutex<BTreeMap<[u8; 32], KeptSieve>>,
+}
+
+struct KeptSieve {
+    sieve: Arc<Sieve>,
+    bytes: usize,
+    used_ms: u64,
 }
 
 /// The origins of the first `labels` labels of an epoch.
@@ -87,6 +101,21 @@ impl Caches {
         }
         changed.insert(key, index.clone());
         Ok(Some(index))
+    }
+
+    /// A full cache takes no further sieve, because polls in turn would each evict the next one needed.
+    pub(crate) fn sieve(&self, key: [u8; 32], now_ms: u64, build: impl FnOnce() -> Sieve) -> Arc<Sieve> {
+        if let Some(kept) = self.sieves.lock().get_mut(&key) {
+            kept.used_ms = now_ms;
+            return kept.sieve.clone();
+        }
+        let sieve = Arc::new(build());
+        let (bytes, mut sieves) = (sieve.bytes(), self.sieves.lock());
+        sieves.retain(|_, it| now_ms.abs_diff(it.used_ms) < SIEVE_IDLE_MS);
+        if bytes + sieves.values().map(|it| it.bytes).sum::<usize>() <= SIEVES_BYTES_MAX {
+            sieves.insert(key, KeptSieve { sieve: sieve.clone(), bytes, used_ms: now_ms });
+        }
+        sieve
     }
 
     /// Labels as `view` knows them.

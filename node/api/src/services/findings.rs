@@ -56,7 +56,7 @@ impl Api {
         };
         let has_searched = matches!(viewer.caller().role, Role::Bureau | Role::Search | Role::SearchOpen)
             && viewer.caller().authority == value(&finding.authority)
-            && (viewer.sees_covert() || !finding.is_covert);
+            && (viewer.sees_covert() || finding.is_of_open_searches && !finding.is_covert);
         Ok((may_close || has_searched).then_some(ShownFinding { finding, may_close }))
     }
 

@@ -108,6 +108,18 @@ async fn each_change_is_told_once_by_any_node_and_only_its_queries_are_searched_
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_rare_name_with_another_date_of_birth_is_told_as_a_person_left_out() {
+    let world = World::current();
+    let name = Vec::from_iter(identity(&mut person(1, "arrest")).names[0].parts.iter().map(|it| it.text.clone()));
+    let query = Some(pb::Query::person(name.join(" ")).born(pb::PartialDate::ymd(1931, 11, 27)));
+    let mut watcher = Watcher::new(gate(), [pb::KeyedQuery { key: "name".into(), query }]);
+    watcher.poll(&world).await.unwrap();
+    world.create(1, "arrest");
+    let [told] = &watcher.poll(&world).await.unwrap()[..] else { panic!("one result") };
+    assert_eq!((told.changes.len(), told.result.as_ref().unwrap().sources[0].coincidences), (0, 1));
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_stream_gives_changes_as_they_come_and_ends_at_its_time() {
     let world = World::current();
     let mut stream = Watcher::new(gate(), [by_number(1)]).open(&world).await.unwrap();
@@ -116,7 +128,7 @@ async fn a_stream_gives_changes_as_they_come_and_ends_at_its_time() {
     let began = tokio::time::Instant::now();
     let id = world.create(1, "arrest");
     let answer = next().await.unwrap().answers.remove(0);
-    assert!(began.elapsed() < Duration::from_millis(500));
+    assert!(began.elapsed() < Duration::from_secs(1));
     assert_eq!(answer.result.unwrap().sources[0].candidates[0].alert_id, id);
     assert!(next().await.is_some_and(|it| it.answers.is_empty() && it.as_of.is_some() && !it.has_ended));
     world.cancel(&id);

@@ -149,6 +149,8 @@ async fn an_open_desk_reads_a_covert_alert_as_a_cancelled_one_while_its_reporter
     world.edit(&id, |it| set_category(it, "discreet-check"));
     let first = notices(&world, desk(), &hit).await.remove(0);
     read(&world, desk(), &hit, vec![first.id]).await.unwrap();
+    let unread = Vec::from_iter(notices(&world, gate(), &hit).await.into_iter().filter(|it| it.is_unread));
+    assert!(matches!(&unread[..], [it] if it.differences().eq([OtherAction])), "the desk has read only 'gone'");
     let get = || call(&world, desk(), pb::GetHitRequest { hit_id: hit.id.clone(), ..Default::default() });
     let changes = |cursor| call(&world, desk(), pb::ListHitChangesRequest { cursor, ..Default::default() });
     let (before, cursor) = (get().await.unwrap().hit, changes(Vec::new()).await.unwrap().cursor);

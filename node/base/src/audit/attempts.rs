@@ -34,6 +34,8 @@ impl Question {
     /// The question that a record is about.
     pub fn of(record: &pb::AuditRecord) -> Self {
         let context = record.context.as_ref().map(Message::encode_to_vec).unwrap_or_default();
+        // A watch asks the same again after each change, perhaps hours later.
+        let revision = (record.operation == "watch-list").then(|| record.revision.to_le_bytes());
         Self {
             search_id: record.search_id.clone(),
             operation: record.operation.clone(),
@@ -41,6 +43,7 @@ impl Question {
             context: *blake3::Hasher::new()
                 .update(&context)
                 .update(record.officer_verified_by.as_bytes())
+                .update(revision.as_slice().as_flattened())
                 .finalize()
                 .as_bytes(),
             asked: match record.asked_hash.as_slice() {
@@ -122,6 +125,17 @@ mod tests {
             disclosed: disclosed.collect(),
             ..Default::default()
         }
+    }
+
+    #[test]
+    fn the_searches_of_a_watch_are_one_record_only_if_they_read_the_same_state() {
+        let watched = |sequence, revision| pb::AuditRecord {
+            operation: "watch-list".into(),
+            revision,
+            ..record("lon-1", sequence, "a", "Ok", &[])
+        };
+        let merged = merge_attempts([watched(1, 7), watched(2, 7), watched(3, 9)]);
+        assert_eq!(Vec::from_iter(merged.iter().map(|it| (it.sequence, it.attempts.len()))), [(1, 2), (3, 1)]);
     }
 
     #[test]

@@ -3,17 +3,18 @@
 //! It reverses retrieval: a [`Sieve`] maps the keys that the queries would look up to those queries, and an alert brings
 //! the keys under which it is indexed. Both come from the code of the ordinary search.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, sync::Arc};
 
 use super::{
-    Normaliser, SearchAnswer, SearchLimits,
+    LabelSource, Normaliser, SearchAnswer, SearchLimits,
     held::{self, SeesAll},
     index::key::{HEAD_BYTES, Head},
     leg::{number, person::Plan},
-    names::{segment::Day, tables::HashTable},
+    names::{segment::Day, tables::HashTable, word::Word},
     query::ParsedQuery,
     run,
-    score::person::Scorer,
+    score::{person::Scorer, weight::RARE_ALERTS_MAX},
+    session::Session,
 };
 use crate::{
     alert::{AlertId, Partition, RuleSet, StoredAlert, Viewer},
@@ -29,9 +30,10 @@ pub struct SingleIndex {
     view: MemoryView,
     /// Of its numbers and its dates of birth. Each of them alone leads a query to it.
     keys: Vec<u64>,
-    /// Of the words of its names. They lead a query to it only under one of `days`.
-    word_keys: Vec<u64>,
+    /// Those of its names. A word leads a query to it only under one of `days`, or if the word is rare.
+    words: Vec<Arc<Word>>,
     days: Vec<Day>,
+    normaliser: Normaliser,
 }
 
 impl SingleIndex {
@@ -40,10 +42,10 @@ impl SingleIndex {
         view.write(held::indexed(id, stored, &stored.to_alert()?, normaliser));
         let layers = view.names()?.layers(Head { normaliser: normaliser.version(), partition: Partition::Open });
         let days = Vec::from_iter(layers.iter().flat_map(|it| it.segment.days()));
-        let word_keys = layers.iter().flat_map(|it| it.segment.keys.entries()).map(|(key, _)| *key).collect();
+        let words = layers.iter().flat_map(|it| &it.segment.words).cloned().collect();
         let numbers = view.entries(Family::Number).filter_map(|(key, _)| key[HEAD_BYTES..].first_chunk().copied());
         let keys = numbers.map(u64::from_be_bytes).chain(days.iter().map(|day| day.hashed())).collect();
-        Ok(Self { view, keys, word_keys, days })
+        Ok(Self { view, keys, words, days, normaliser })
     }
 
     /// The ordinary search, without visibility and without namesakes. `labels` is the state that has the alert.
@@ -92,8 +94,20 @@ impl Sieve {
         Self { queries: HashTable::new(entries.iter().copied()), near_days, unfiltered }
     }
 
-    /// The positions of all queries that have `alert` as a candidate, and of a few others.
-    pub fn queries_for(&self, alert: &SingleIndex) -> BTreeSet<usize> {
+    /// About its size in memory.
+    pub fn bytes(&self) -> usize {
+        self.queries.bytes() + self.near_days.iter().map(|it| size_of_val(it) + size_of_val(&**it)).sum::<usize>()
+    }
+
+    /// The positions of all queries that have `alert` as a candidate or leave it out, and of a few others. `view` is the
+    /// state that has the alert.
+    pub fn queries_for(
+        &self,
+        alert: &SingleIndex,
+        (view, labels): (&dyn View, &dyn LabelSource),
+        viewer: &Viewer,
+        profile: &pb::SearchProfile,
+    ) -> Result<BTreeSet<usize>, ViewError> {
         let with = |keys: &[u64]| {
             self.queries.prefetch(keys.iter().copied());
             BTreeSet::from_iter(keys.iter().flat_map(|key| self.queries.get(*key)).map(|it| it as usize))
@@ -102,8 +116,16 @@ impl Sieve {
             let mut ranges = self.near_days[*position].iter();
             ranges.any(|(first, last)| alert.days.iter().any(|day| (first..=last).contains(&day)))
         };
-        let mut positions = with(&alert.keys);
-        positions.extend(with(&alert.word_keys).into_iter().filter(is_near).chain(self.unfiltered.iter().copied()));
-        positions
+        let (mut positions, mut session) =
+            (with(&alert.keys), Session::new(view, alert.normaliser, viewer, labels, profile)?);
+        positions.extend(&self.unfiltered);
+        for word in &alert.words {
+            let (near, far): (Vec<_>, Vec<_>) = with(&word.keys).into_iter().partition(is_near);
+            positions.extend(near);
+            if !far.is_empty() && session.alerts_with(word.frequency_key)? <= RARE_ALERTS_MAX {
+                positions.extend(far);
+            }
+        }
+        Ok(positions)
     }
 }

@@ -80,8 +80,8 @@ pub fn id_of(finding: &pb::Finding) -> AlertId {
     let day = first_ms.filter(|_| !finding.doubt.is_empty()).map(|it| it / DAY_MS);
     let period = first_ms.is_none().then(|| (field_ms(&from), field_ms(&until)));
     let pb::Finding { node, doubt, alert_id, version, differences, query, authority, is_covert, .. } = finding;
-    let authority = authority.as_ref().map(|it| &it.value);
-    AlertId::from_bytes(hash((node, doubt, day, period, alert_id, version, differences, query, authority, is_covert)))
+    let caller = (authority.as_ref().map(|it| &it.value), finding.is_of_open_searches);
+    AlertId::from_bytes(hash((node, doubt, day, period, alert_id, version, differences, query, caller, is_covert)))
 }
 
 /// `finding` is a `pb::Finding` as a node reports it: with its searches, or else with its period.
@@ -91,14 +91,21 @@ pub(super) fn report(writer: &mut Writer<'_>, finding: &[u8]) -> Applied {
 }
 
 pub(super) fn add(writer: &mut Writer<'_>, mut reported: pb::Finding) -> Result<Outcome, ViewError> {
-    let id = id_of(&reported);
-    let (searches, stored) = (std::mem::take(&mut reported.searches), read(writer.view(), id)?);
-    let count_before = stored.as_ref().map(|it| it.search_count);
-    let mut finding = stored.unwrap_or(pb::Finding { id: id.to_string(), search_count: 0, ..reported });
+    let (mut id, mut searches) = (id_of(&reported), std::mem::take(&mut reported.searches));
+    let mut stored = read(writer.view(), id)?;
+    // A closed finding stays as it is. Further searches go to its successor.
+    while stored.as_ref().is_some_and(|it| it.closed_at.is_some()) {
+        searches = lacked_by(writer.view(), id, searches)?;
+        if searches.is_empty() {
+            return Ok(Outcome::Unchanged);
+        }
+        id = AlertId::from_bytes(hash(id));
+        stored = read(writer.view(), id)?;
+    }
+    let (count_before, reported_at) = (stored.as_ref().map(|it| it.search_count), Some(from_ms(writer.meta.time_ms)));
+    let mut finding = stored.unwrap_or(pb::Finding { id: id.to_string(), search_count: 0, reported_at, ..reported });
     for search in searches {
-        let (at_ms, name) =
-            (field_ms(&search.at).unwrap_or(0), hash((&search.search_id, &search.receipt, &search.key)));
-        let key = family::key(&[family::FINDING_SEARCHES, id.as_bytes(), &at_ms.to_be_bytes(), &name]);
+        let (key, at_ms) = (search_key(id, &search), field_ms(&search.at).unwrap_or(0));
         if writer.get(Family::Hits, &key)?.is_none() {
             writer.insert(Family::Hits, key, search.encode_to_vec());
             finding.search_count += 1;
@@ -109,10 +116,6 @@ pub(super) fn add(writer: &mut Writer<'_>, mut reported: pb::Finding) -> Result<
     if count_before == Some(finding.search_count) {
         return Ok(Outcome::Unchanged);
     }
-    if count_before.is_none() || finding.closed_at.is_some() {
-        finding.reported_at = Some(from_ms(writer.meta.time_ms));
-        (finding.closed_at, finding.closed_by, finding.closing_note) = Default::default();
-    }
     if let Ok(alert) = finding.alert_id.parse::<AlertId>() {
         // The alert may have been erased while the report was on its way.
         match writer.get(Family::Alerts, alert.as_bytes())? {
@@ -121,6 +124,20 @@ pub(super) fn add(writer: &mut Writer<'_>, mut reported: pb::Finding) -> Result<
         }
     }
     store(writer, id, &finding).map(|()| Outcome::Changed)
+}
+
+fn search_key(id: AlertId, search: &pb::CheckedSearch) -> Vec<u8> {
+    let (at_ms, name) = (field_ms(&search.at).unwrap_or(0), hash((&search.search_id, &search.receipt, &search.key)));
+    family::key(&[family::FINDING_SEARCHES, id.as_bytes(), &at_ms.to_be_bytes(), &name])
+}
+
+fn lacked_by(
+    view: &dyn View,
+    id: AlertId,
+    searches: Vec<pb::CheckedSearch>,
+) -> Result<Vec<pb::CheckedSearch>, ViewError> {
+    let lacked = |it| Ok(view.get(Family::Hits, &search_key(id, &it))?.is_none().then_some(it));
+    searches.into_iter().map(lacked).filter_map(Result::transpose).collect()
 }
 
 fn of_alert(alert: AlertId, id: AlertId) -> Vec<u8> {

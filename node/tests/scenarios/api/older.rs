@@ -406,7 +406,7 @@ async fn every_difference_is_a_finding_for_the_bureau_and_for_the_callers_that_m
     assert!(erased.query.is_empty() && erased.searches[0].officer == context().unwrap().officer_ref, "{erased:?}");
     let others = [caller(Role::Search, "met"), caller(Role::Bureau, "met"), caller(Role::Operator, "border-force")];
     for (who, count) in
-        [(gate(Role::Search), 5), (gate(Role::SearchOpen), 4)].into_iter().chain(others.map(|it| (it, 0)))
+        [(gate(Role::Search), 5), (gate(Role::SearchOpen), 0)].into_iter().chain(others.map(|it| (it, 0)))
     {
         assert_eq!(port.findings_of(who.clone()).await.len(), count, "{who}");
     }
@@ -458,7 +458,7 @@ async fn a_camera_makes_one_finding_and_an_erasure_doubts_only_the_searches_that
         let name = pb::Query::person("Example Nobody").born(pb::PartialDate::ymd(1950, 6, 7));
         for query in [pb::Query::document("500000001"), name] {
             let request = pb::SearchRequest { query: Some(query), ..search(context.clone()) };
-            port.world.api(PORT).call(accepting(call(gate(Role::Search), request), "1800")).await.unwrap();
+            port.world.api(PORT).call(accepting(call(gate(Role::SearchOpen), request), "1800")).await.unwrap();
         }
     }
     sleep(10 * SECOND).await;
@@ -466,6 +466,7 @@ async fn a_camera_makes_one_finding_and_an_erasure_doubts_only_the_searches_that
     port.erase(&before).await;
     port.heal().await;
     assert!(matches!(&port.findings().await[..], [it] if it.search_count == 3 && it.searches.len() == 3));
+    assert_eq!(port.findings_of(gate(Role::SearchOpen)).await.len(), 1);
 }
 
 #[tokio::test(start_paused = true)]

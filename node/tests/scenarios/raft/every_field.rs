@@ -36,6 +36,7 @@ const NEVER_SET: &[(&str, &str)] = &[
     ("Alert.data_key_id", "reserved for erasure by destroying a key"),
     ("Tombstone.erased", "an erased record leaves no tombstone; reserved"),
     ("Agreement.purge_proof", "comes with the end of the agreement, which is the end of this story"),
+    ("Hit.agreement_id", "comes with a partner's report, and no partner calls here"),
     ("Agreement.ended_at", "comes with the end of the agreement"),
     ("Agreement.purged_copies", "comes after the end of the agreement"),
 ];
@@ -323,19 +324,22 @@ async fn every_field_of_every_stored_message_comes_back_through_restart_snapshot
     assert!(linked.link.is_some());
 
     filler
-        .set("Hit.alert_id", Value::String(id.clone()))
+        // Its cancellation gives the hit a notice.
+        .set("Hit.alert_id", Value::String(ids[3].clone()))
         .set("Hit.version_seen", Value::U64(1))
         .set("Hit.search_id", Value::String("0190b0a2-7c3d-7000-8000-000000000001".into()))
         .set("Hit.receipt", Value::String("node-1-1-0123abcd".into()))
         .set("Object.number_range_to", Value::String(String::new()));
     let vehicle = filler.code("object-class", "vehicle");
     filler.set("Object.class", vehicle);
+    let passport = filler.code("document-type", "passport");
+    filler.set("DocumentQuery.type", passport);
     let hit: pb::Hit = filler.fill("Hit");
     let reported = call!(client, bureau(), "ann", ReportHitRequest { hit: Some(hit.clone()) });
     let hit_id = reported.hit.unwrap().id;
     call!(client, bureau(), "ann", AnswerHitRequest { hit_id: hit_id.clone(), text: "thanks".into() });
     let stored = call!(client, bureau(), "ann", GetHitRequest { hit_id: hit_id.clone() }).hit.unwrap();
-    assert_eq!((&stored.report, &stored.outcome), (&hit.report, &hit.outcome));
+    assert_eq!((&stored.report, &stored.outcome, &stored.traveller), (&hit.report, &hit.outcome, &hit.traveller));
 
     let agreement = agreement(&mut filler);
     let put = call!(client, policy(), "pol", PutAgreementRequest { agreement: Some(agreement.clone()) });

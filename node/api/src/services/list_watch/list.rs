@@ -8,6 +8,7 @@ use std::{
 
 use alert_core::{
     alert::{AlertId, RuleSet, Sight},
+    codec,
     limits::{BATCH_QUERIES_PER_MESSAGE_MAX, QUERY_TEXT_BYTES_MAX},
     pb,
     search::{LabelSource, query::ParsedQuery, sieve::Sieve},
@@ -32,7 +33,7 @@ pub struct List {
     queries: Vec<Box<[u8]>>,
     /// One of each kind that a query has.
     interests: Vec<Option<Interest>>,
-    /// Built for the first change that the caller may see.
+    /// Built before the first change, which it would delay.
     sieve: Mutex<Option<(Basis, Arc<Sieve>)>>,
 }
 
@@ -114,18 +115,28 @@ impl List {
         self.interests.iter().any(|interest| gap.concerns(interest.as_ref(), rules))
     }
 
+    pub fn has_sieve(&self) -> bool {
+        self.sieve.lock().is_some()
+    }
+
     fn sieve(&self, api: &Api, reading: &Reading) -> Arc<Sieve> {
         let (basis, mut known) = (Basis::of(api, reading), self.sieve.lock());
         known.take_if(|(built_for, _)| *built_for != basis);
         let build = || Sieve::new((0..self.len()).map(|it| self.parsed(it, reading)), reading.rules.search_profile());
-        known.get_or_insert_with(|| (basis, build().into())).1.clone()
+        let fetch = || {
+            let mut hasher = blake3::Hasher::new();
+            self.hash(self.len(), hasher.update(&codec::encode(&basis)));
+            (basis, api.caches().sieve(*hasher.finalize().as_bytes(), reading.now_ms, build))
+        };
+        known.get_or_insert_with(fetch).1.clone()
     }
 
     /// Reads the feed after a revision, for as long as one piece of work may take.
     pub fn changes(&self, api: &Api, reading: &Reading, after: u64, gone: &Gone) -> ApiResult<Changes> {
         let (view, labels, epoch) = (&*reading.handle.view, api.labels(reading), api.store().cluster().epoch);
+        let (sieve, profile) = (self.sieve(api, reading), reading.rules.search_profile());
         let (mut feed, mut room) = (FeedEntries::after(view, after)?, Room::new(usize::MAX, gone));
-        let (mut changes, mut sieve) = (Changes { revision: reading.handle.meta.revision, ..Changes::default() }, None);
+        let mut changes = Changes { revision: reading.handle.meta.revision, ..Changes::default() };
         while let Some((revision, entry)) = feed.next_entry()? {
             if let Change::Alert { id, version, after: label, .. } = entry.change {
                 changes.alerts.insert(id);
@@ -134,7 +145,7 @@ impl List {
                     && let Some(alert) =
                         api.caches().changed_alert((epoch, revision), reading.normaliser, view, (id, version))?
                 {
-                    for position in sieve.get_or_insert_with(|| self.sieve(api, reading)).queries_for(&alert) {
+                    for position in sieve.queries_for(&alert, (view, &labels), &reading.viewer, profile)? {
                         if !changes.queries.contains(&position)
                             && let Some(query) = self.parsed(position, reading)
                             && let alone = alert.search(view, &query, &reading.viewer, &reading.rules)?

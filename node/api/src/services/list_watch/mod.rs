@@ -48,7 +48,7 @@ const DURATION_MAX_MS: u64 = 3 * DAY_MS;
 /// A caller that was away at the end can fetch the last changes for this long.
 const GRACE_MS: u64 = 3_600_000;
 /// A watch reads the feed at most this often, so that its cost does not grow with the rate of writes.
-const POLL_INTERVAL: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 impl Api {
     pub(crate) async fn watch_list_stream(
@@ -202,7 +202,7 @@ impl Watch {
         let reading = self.api.reading_at(call, Level::Session { revision: self.position.newest_revision }).await?;
         check_right(&reading)?;
         self.position.follow(&self.api, &reading);
-        if self.position.revision >= reading.handle.meta.revision {
+        if self.position.revision >= reading.handle.meta.revision && self.list.has_sieve() {
             return Ok(reading);
         }
         let (api, list, after) = (self.api.clone(), self.list.clone(), self.position.revision);

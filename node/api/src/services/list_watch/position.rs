@@ -45,6 +45,8 @@ struct Summary {
     /// Those of this store.
     candidates: BTreeMap<AlertId, Shown>,
     has_left_out: bool,
+    /// The persons left out need no second look.
+    are_namesakes: bool,
     is_incomplete: bool,
 }
 
@@ -144,6 +146,7 @@ impl Position {
         let mut now = Summary {
             candidates: BTreeMap::new(),
             has_left_out: findings.coincidences > 0,
+            are_namesakes: result.warnings.iter().any(|it| it.code == Findings::CHANCE_NAMESAKES),
             is_incomplete: !findings.reasons.is_empty(),
         };
         for candidate in result.sources.iter().flat_map(|it| &it.candidates) {
@@ -164,9 +167,8 @@ impl Position {
         };
         let ids = BTreeSet::from_iter(last.candidates.keys().chain(now.candidates.keys()));
         let changes = Vec::from_iter(ids.into_iter().filter_map(change));
-        let is_news = is_first
-            || !changes.is_empty()
-            || (last.has_left_out, last.is_incomplete) != (now.has_left_out, now.is_incomplete);
+        let rest = |it: &Summary| (it.has_left_out, it.are_namesakes, it.is_incomplete);
+        let is_news = is_first || !changes.is_empty() || rest(&last) != rest(&now);
         *entry = Entry { is_due: false, last: Some(now) };
         Ok(is_news.then_some(pb::WatchedAnswer { result: Some(result), changes, is_first }))
     }

@@ -162,7 +162,8 @@ fn a_sieve_passes_every_query_that_finds_an_alert_and_few_others() {
         let store = store_of(born);
         let sifted = BTreeMap::from_iter(store.alerts.keys().map(|id| {
             let stored = StoredAlert::decode(&store.view.get(Family::Alerts, id.as_bytes()).unwrap().unwrap()).unwrap();
-            (*id, sieve.queries_for(&SingleIndex::new(*id, &stored, Default::default()).unwrap()))
+            let alone = SingleIndex::new(*id, &stored, Default::default()).unwrap();
+            (*id, sieve.queries_for(&alone, (&store.view, &store), &officer(), rules.search_profile()).unwrap())
         }));
         passed += if born.first() == Some(&full) { 0 } else { sifted.values().map(BTreeSet::len).sum() };
         for (at, query) in queries.iter().enumerate().filter_map(|(at, it)| Some((at, it.as_ref()?))) {

@@ -198,6 +198,9 @@ pub(crate) fn message(
     let mut is_covert = false;
     if are_named {
         notice_messages::upgrade(&mut hit.conversation, notices.is_pending);
+        if step.caller.is_some_and(|it| it.role == Role::SearchOpen) {
+            notice_messages::keep_covert_parts(&mut hit, notice_ids, now_ms);
+        }
         let all = hit.conversation.iter_mut().flat_map(|it| &mut it.notice);
         let mut read = Vec::from_iter(all.filter(|it| it.is_unread && notice_ids.contains(&it.id)));
         read.iter_mut().for_each(|it| it.is_unread = false);

@@ -81,16 +81,20 @@ pub(super) fn plain(differences: &[Difference], from: Option<pb::Party>, now_ms:
     pb::HitMessage { from, sent_at: Some(from_ms(now_ms)), text, sent_by: SENDER.into(), notice: None }
 }
 
-/// The next notice of `hit`. Its id is its time, because a count would reveal covert notices.
+/// The id of a notice is its time, because a count would reveal covert notices.
+fn next_id(hit: &pb::Hit, now_ms: u64) -> u64 {
+    hit.conversation.iter().flat_map(|it| &it.notice).map(|it| it.id.saturating_add(1)).fold(now_ms, u64::max)
+}
+
+/// The next notice of `hit`.
 pub(super) fn unread(
     hit: &pb::Hit,
     [differences, open_differences]: [&[Difference]; 2],
     from: Option<pb::Party>,
     now_ms: u64,
 ) -> pb::HitMessage {
-    let id = hit.conversation.iter().flat_map(|it| &it.notice).map(|it| it.id.saturating_add(1)).fold(now_ms, u64::max);
     let notice = pb::Notice {
-        id,
+        id: next_id(hit, now_ms),
         differences: numbers(differences),
         open_differences: numbers(open_differences),
         is_unread: true,
@@ -120,10 +124,29 @@ pub(super) fn hide_covert(hit: &mut pb::Hit) {
     }
 }
 
-/// Adds a notice, and drops the oldest one of its kind if there are too many. The next one takes over what was unread.
+/// For notices that a caller without the right to covert alerts marks as read. If it was shown other differences than
+/// the reporter, the reporter's stay unread in a covert copy.
+pub(super) fn keep_covert_parts(hit: &mut pb::Hit, ids: &[u64], now_ms: u64) {
+    for id in std::collections::BTreeSet::from_iter(ids) {
+        let is_mixed = |it: &pb::Notice| it.id == *id && it.is_unread && it.differences != it.open_differences;
+        let Some(at) = hit.conversation.iter().position(|it| it.notice.as_ref().is_some_and(is_mixed)) else {
+            continue;
+        };
+        let (mut copy, id) = (hit.conversation[at].clone(), next_id(hit, now_ms));
+        copy.notice = copy.notice.map(|it| pb::Notice { id, open_differences: Vec::new(), ..it });
+        hit.conversation.insert(at + 1, copy);
+        trim(hit, true);
+    }
+}
+
 pub(super) fn append(hit: &mut pb::Hit, notice: pb::HitMessage) {
     let kind = is_covert(&notice);
     hit.conversation.push(notice);
+    trim(hit, kind);
+}
+
+/// Drops the oldest covert or other notice if there are too many. The next one takes over what was unread.
+fn trim(hit: &mut pb::Hit, kind: bool) {
     let is_alike = |(_, it): &(usize, &pb::HitMessage)| is_notice(it) && is_covert(it) == kind;
     let alike = Vec::from_iter(hit.conversation.iter().enumerate().filter(is_alike).map(|(position, _)| position));
     if alike.len() <= NOTICES_MAX {

@@ -41,7 +41,7 @@ impl Store {
 }
 
 #[test]
-fn repeats_become_one_finding_that_only_a_new_search_opens_again() {
+fn repeats_become_one_finding_and_a_new_search_after_its_closing_opens_another() {
     let (mut store, id) = store();
     assert_eq!(store.report_finding(searched(200..520)), Outcome::Changed);
     let finding = findings::read(&store.view, id).unwrap().unwrap();
@@ -55,11 +55,14 @@ fn repeats_become_one_finding_that_only_a_new_search_opens_again() {
 
     store.close_finding(id);
     assert_eq!((store.report_finding(searched(0..520)), store.open_findings()), (Outcome::Unchanged, vec![]));
-    store.report_finding(searched(520..521));
+    store.report_finding(searched(519..521));
+    let [next] = store.open_findings()[..] else { panic!("one open finding") };
+    let [closed, open] = [id, next].map(|it| findings::read(&store.view, it).unwrap().unwrap());
+    assert_eq!((closed.search_count, closed.closing_note.as_str(), open.search_count), (520, "traced", 1));
     store.now_ms += 91 * DAY_MS;
     store.due();
-    assert_eq!(store.open_findings(), [id]);
-    store.close_finding(id);
+    assert_eq!(findings::ids(&store.view, true).unwrap(), [next]);
+    store.close_finding(next);
     store.now_ms += 90 * DAY_MS;
     store.due();
     assert_eq!(store.view.entries(Family::Hits).count(), 0);
