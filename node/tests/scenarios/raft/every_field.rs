@@ -37,6 +37,7 @@ const NEVER_SET: &[(&str, &str)] = &[
     ("Tombstone.erased", "an erased record leaves no tombstone; reserved"),
     ("Agreement.purge_proof", "comes with the end of the agreement, which is the end of this story"),
     ("Hit.agreement_id", "comes with a partner's report, and no partner calls here"),
+    ("Notice.open_differences", "the filled alert's limits hide it from an open desk"),
     ("Agreement.ended_at", "comes with the end of the agreement"),
     ("Agreement.purged_copies", "comes after the end of the agreement"),
 ];
