@@ -3,14 +3,21 @@
 //! It reverses retrieval: a [`Sieve`] maps the keys that the queries would look up to those queries, and an alert brings
 //! the keys under which it is indexed. Both come from the code of the ordinary search.
 
-use std::{collections::BTreeSet, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 use super::{
     LabelSource, Normaliser, SearchAnswer, SearchLimits,
     held::{self, SeesAll},
     index::key::{HEAD_BYTES, Head},
-    leg::{number, person::Plan},
+    leg::{
+        number,
+        person::{Lead, Plan},
+    },
     names::{segment::Day, tables::HashTable, word::Word},
+    normalise::name::Token,
     query::ParsedQuery,
     run,
     score::{person::Scorer, weight::RARE_ALERTS_MAX},
@@ -32,6 +39,8 @@ pub struct SingleIndex {
     keys: Vec<u64>,
     /// Those of its names. A word leads a query to it only under one of `days`, or if the word is rare.
     words: Vec<Arc<Word>>,
+    /// The distinct words of its shortest name, up to two.
+    words_needed: usize,
     days: Vec<Day>,
     normaliser: Normaliser,
 }
@@ -43,9 +52,11 @@ impl SingleIndex {
         let layers = view.names()?.layers(Head { normaliser: normaliser.version(), partition: Partition::Open });
         let days = Vec::from_iter(layers.iter().flat_map(|it| it.segment.days()));
         let words = layers.iter().flat_map(|it| &it.segment.words).cloned().collect();
+        let names = layers.iter().flat_map(|it| it.segment.names.iter().map(|name| it.segment.tokens(name)));
+        let words_needed = names.map(|it| BTreeSet::from_iter(it.iter().map(Token::letters)).len()).fold(2, usize::min);
         let numbers = view.entries(Family::Number).filter_map(|(key, _)| key[HEAD_BYTES..].first_chunk().copied());
         let keys = numbers.map(u64::from_be_bytes).chain(days.iter().map(|day| day.hashed())).collect();
-        Ok(Self { view, keys, words, days, normaliser })
+        Ok(Self { view, keys, words, words_needed, days, normaliser })
     }
 
     /// The ordinary search, without visibility and without namesakes. `labels` is the state that has the alert.
@@ -63,7 +74,7 @@ impl SingleIndex {
 /// The keys of a list of queries.
 pub struct Sieve {
     /// The positions of the queries that look up each key.
-    queries: HashTable<u32>,
+    queries: HashTable<(u32, Lead)>,
     /// For each query, the first and last day of each range in which a word leads to a name.
     near_days: Vec<Box<[(Day, Day)]>>,
     unfiltered: Vec<usize>,
@@ -74,18 +85,19 @@ impl Sieve {
     pub fn new(queries: impl Iterator<Item = Option<ParsedQuery>>, profile: &pb::SearchProfile) -> Self {
         let (mut entries, mut near_days, mut unfiltered) = (Vec::new(), Vec::new(), Vec::new());
         for (position, query) in queries.map(Option::unwrap_or_default).enumerate() {
-            let mut keys = Vec::from_iter(query.numbers.iter().flat_map(number::hashes).map(u64::from_be_bytes));
+            let numbers = query.numbers.iter().flat_map(number::hashes);
+            let mut keys = Vec::from_iter(numbers.map(|it| (u64::from_be_bytes(it), Lead::Other)));
             let mut near = Vec::new();
             for person in &query.persons {
                 let scorer = Scorer::new(person, profile);
                 let plan = Plan::new(&scorer);
-                keys.extend(plan.leading_keys().chain(plan.exact_days().iter().map(|day| day.hashed())));
+                keys.extend(plan.leading_keys().chain(plan.exact_days().iter().map(|day| (day.hashed(), Lead::Other))));
                 near.extend(plan.days_shown(&scorer).iter().map(|days| (*days.start(), *days.end())));
             }
             keys.sort_unstable();
-            keys.dedup();
+            keys.dedup_by_key(|it| it.0);
             if entries.len() + keys.len() <= KEYS_MAX {
-                entries.extend(keys.into_iter().map(|key| (key, position as u32)));
+                entries.extend(keys.into_iter().map(|(key, lead)| (key, (position as u32, lead))));
             } else {
                 unfiltered.push(position);
             }
@@ -110,20 +122,31 @@ impl Sieve {
     ) -> Result<BTreeSet<usize>, ViewError> {
         let with = |keys: &[u64]| {
             self.queries.prefetch(keys.iter().copied());
-            BTreeSet::from_iter(keys.iter().flat_map(|key| self.queries.get(*key)).map(|it| it as usize))
+            BTreeSet::from_iter(keys.iter().flat_map(|key| self.queries.get(*key)).map(|it| (it.0 as usize, it.1)))
         };
-        let is_near = |position: &usize| {
-            let mut ranges = self.near_days[*position].iter();
+        let is_near = |position: usize| {
+            let mut ranges = self.near_days[position].iter();
             ranges.any(|(first, last)| alert.days.iter().any(|day| (first..=last).contains(&day)))
         };
-        let (mut positions, mut session) =
-            (with(&alert.keys), Session::new(view, alert.normaliser, viewer, labels, profile)?);
+        let mut positions = BTreeSet::from_iter(with(&alert.keys).into_iter().map(|it| it.0));
         positions.extend(&self.unfiltered);
-        for word in &alert.words {
-            let (near, far): (Vec<_>, Vec<_>) = with(&word.keys).into_iter().partition(is_near);
-            positions.extend(near);
-            if !far.is_empty() && session.alerts_with(word.frequency_key)? <= RARE_ALERTS_MAX {
-                positions.extend(far);
+        // For each query under a conflicting date: the best lead of each word.
+        let mut far = BTreeMap::<usize, BTreeMap<usize, Lead>>::new();
+        for (at, word) in alert.words.iter().enumerate() {
+            for (position, lead) in with(&word.keys) {
+                if is_near(position) {
+                    positions.insert(position);
+                } else if lead != Lead::Other {
+                    far.entry(position).or_default().entry(at).or_insert(lead);
+                }
+            }
+        }
+        let mut session = Session::new(view, alert.normaliser, viewer, labels, profile)?;
+        for (position, leads) in far.into_iter().filter(|it| it.1.len() >= alert.words_needed) {
+            for (at, _) in leads.into_iter().filter(|it| it.1 == Lead::Close) {
+                if session.alerts_with(alert.words[at].frequency_key)? <= RARE_ALERTS_MAX {
+                    positions.insert(position);
+                }
             }
         }
         Ok(positions)

@@ -167,7 +167,10 @@ fn a_sieve_passes_every_query_that_finds_an_alert_and_few_others() {
         }));
         passed += if born.first() == Some(&full) { 0 } else { sifted.values().map(BTreeSet::len).sum() };
         for (at, query) in queries.iter().enumerate().filter_map(|(at, it)| Some((at, it.as_ref()?))) {
-            for candidate in store.search_parsed(&officer(), query, rules.search_profile()).found {
+            let answer = store.search_parsed(&officer(), query, rules.search_profile());
+            let passing = sifted.values().filter(|it| it.contains(&at)).count();
+            assert!(passing >= answer.found.len() + answer.coincidences as usize, "seed {SEED}: {}", PAIRS[at].asked);
+            for candidate in answer.found {
                 assert!(sifted[&candidate.id].contains(&at), "seed {SEED}: {} by {}", candidate.title, PAIRS[at].asked);
                 found += 1;
             }

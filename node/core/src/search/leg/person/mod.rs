@@ -43,6 +43,16 @@ use crate::{
 const NEAR_DATES: [DateMatch; 5] =
     [DateMatch::AsAsked, DateMatch::Within, DateMatch::Digit, DateMatch::YearNear, DateMatch::Unknown];
 
+/// What a key is worth under a conflicting date. There a name needs a rare word with a close key, and a second word
+/// with a close or half one.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::search) enum Lead {
+    Close,
+    Half,
+    #[default]
+    Other,
+}
+
 /// What a search derives from its query before it reads the index.
 pub struct Plan {
     lookups: Vec<Lookup>,
@@ -74,8 +84,9 @@ impl Plan {
     }
 
     /// Under any other date, a name is considered only if one of its words has one of these keys.
-    pub(in crate::search) fn leading_keys(&self) -> impl Iterator<Item = u64> {
-        self.lookups.iter().filter(|it| it.mark.is(Mark::ANCHOR | Mark::HALF | Mark::CLOSE)).map(|it| it.key)
+    pub(in crate::search) fn leading_keys(&self) -> impl Iterator<Item = (u64, Lead)> {
+        let leads = [(Mark::CLOSE, Lead::Close), (Mark::HALF, Lead::Half), (Mark::ANCHOR, Lead::Other)];
+        self.lookups.iter().filter_map(move |it| Some((it.key, leads.iter().find(|lead| it.mark.is(lead.0))?.1)))
     }
 
     /// The other dates that a candidate can have. A name under a conflicting date is normally only counted.
