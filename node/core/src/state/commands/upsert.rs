@@ -195,10 +195,13 @@ impl Context<'_, '_> {
                 Verdict::HeldBack { .. } if is_cancelled && !is_other_line => false,
                 Verdict::HeldBack { is_guess } => return Err(ends::held_back(is_guess)),
                 Verdict::OtherCase => version >= entry.source_version,
+                Verdict::Reissued if own.is_none() => version >= entry.source_version,
                 // It was erased or transferred before feature version 6.
                 Verdict::Undecided if own.is_none() => return Err(ends::held_back(false)),
                 // A sync revives an alert with a call of its own, and counts that.
-                Verdict::Undecided => is_cancelled && is_other_line && register::digest(&alert).is_none(),
+                Verdict::Reissued | Verdict::Undecided => {
+                    is_cancelled && is_other_line && register::digest(&alert).is_none()
+                }
             };
             if is_new_alert {
                 self.check_rules()?;

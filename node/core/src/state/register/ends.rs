@@ -67,6 +67,8 @@ pub(in crate::state) enum Verdict {
     },
     /// It has ended the alert that had this reference, but the line is another case.
     OtherCase,
+    /// It had ended an alert under this reference, and has issued that entry again.
+    Reissued,
     Undecided,
 }
 
@@ -75,12 +77,20 @@ pub(in crate::state) fn judge(step: &mut Context<'_, '_>, earlier: AlertId, aler
     migration::catch_up(step, earlier)?;
     let form = Form::of(alert, step.rules);
     let mut others = entry::find(step.writer.view(), form.keys(&Owner::of(alert, step.rules)))?;
-    let has_ended = |it: &Entry| it.end.is_some() && form.reference.is_some_and(|own| it.references.contains(&own));
     match hold_back(step, &mut others, &form) {
-        Err(Refusal::Rejected(it)) => Ok(Verdict::HeldBack { is_guess: it == Rejection::HeldBack { is_guess: true } }),
-        other => other
-            .map(|()| if others.iter().any(|it| has_ended(&it.1)) { Verdict::OtherCase } else { Verdict::Undecided }),
+        Err(Refusal::Rejected(it)) => {
+            return Ok(Verdict::HeldBack { is_guess: it == Rejection::HeldBack { is_guess: true } });
+        }
+        other => other?,
     }
+    let has_ended = |it: &&Entry| it.end.is_some() && form.reference.is_some_and(|own| it.references.contains(&own));
+    let ended = Vec::from_iter(others.iter().map(|it| &it.1).filter(has_ended));
+    Ok(match () {
+        () if ended.is_empty() => Verdict::Undecided,
+        // See `note_takeover`.
+        () if ended.iter().all(|it| it.latest.reference.is_none()) => Verdict::Reissued,
+        () => Verdict::OtherCase,
+    })
 }
 
 /// True if the bureau has cancelled this alert.

@@ -142,3 +142,13 @@ fn a_guessed_renumbering_is_reported_until_a_whole_sync_has_ended() {
         }
     }
 }
+
+#[test]
+fn a_transfer_has_no_effect_on_an_alert_that_was_issued_again() {
+    let mut store = Store::current();
+    store.load(&[(1, entry(1, 1))]);
+    store.run(transfer(1)).unwrap();
+    store.run(create_alert(2, &entry(1, 1))).unwrap();
+    store.unlist(2).unwrap();
+    assert_eq!(store.run(line(3, &entry(1, 1))).unwrap().outcome, Outcome::Unchanged, "the line is no other case");
+}
