@@ -55,15 +55,28 @@ impl Output {
 
     /// Text, made harmless, with one line feed at its end.
     pub fn text(self, text: &str) -> Result<(), Failure> {
-        #[cfg(test)]
-        if crate::model_test::transcript::capture(&text) {
-            return Ok(());
-        }
-        let mut out = io::stdout().lock();
-        let written = out.write_all(harmless(text.trim_end()).as_bytes()).and_then(|()| out.write_all(b"\n"));
-        let written = written.and_then(|()| out.flush()).or_else(broken_pipe);
-        written.map_err(|error| Failure::failed(format!("standard output: {error}")))
+        write_line(text).or_else(broken_pipe).map_err(not_written)
     }
+
+    /// Like [`Self::text`], but it fails if the reader has gone, because the command must not count as complete.
+    pub fn event(self, text: &str) -> Result<(), Failure> {
+        write_line(text).map_err(not_written)
+    }
+}
+
+fn write_line(text: &str) -> io::Result<()> {
+    #[cfg(test)]
+    if crate::model_test::transcript::capture(&text) {
+        return Ok(());
+    }
+    let mut out = io::stdout().lock();
+    out.write_all(harmless(text.trim_end()).as_bytes())?;
+    out.write_all(b"\n")?;
+    out.flush()
+}
+
+fn not_written(error: io::Error) -> Failure {
+    Failure::failed(format!("standard output: {error}"))
 }
 
 /// Talk that may hold words of others, on standard error.

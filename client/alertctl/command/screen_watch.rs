@@ -41,15 +41,15 @@ pub async fn run(app: &App, watch: Watch, search_id: &str, until: SystemTime) ->
     if app.output.is_csv() {
         let rows = screen::csv_rows(&screening).map(|row| csv_row(row.into_iter().chain(csv_end("screened", "", ""))));
         let head = format!("{CSV_HEAD},event,changes,receipt");
-        app.output.text(&Vec::from_iter([head].into_iter().chain(rows)).join("\n"))?;
+        app.output.event(&Vec::from_iter([head].into_iter().chain(rows)).join("\n"))?;
         say(screen::summary(&screening));
     } else if app.output.is_json() {
         let head = json!({ "event": "screened", "searchId": search_id, "notWatched": not_watched });
         // A line break within a JSON string is escaped.
-        app.output.text(&String::from_iter(screen::to_json(&screening, head).lines().map(str::trim_start)))?;
+        app.output.event(&String::from_iter(screen::to_json(&screening, head).lines().map(str::trim_start)))?;
     } else {
         code_lists.instruct(&app.client, screening.travellers.iter_mut().flat_map(|it| &mut it.candidates)).await;
-        app.output.text(&screen::text(&screening))?;
+        app.output.event(&screen::text(&screening))?;
     }
     screen::say_notes(&screening, search_id);
     if !not_watched.is_empty() {
@@ -62,14 +62,14 @@ pub async fn run(app: &App, watch: Watch, search_id: &str, until: SystemTime) ->
             Some(Ok(News::Changed(mut update))) if app.output.is_csv() => {
                 let changes = update.changes.iter().map(|it| format!("{}: {}", it.alert_id, words(&it.differences)));
                 let end = csv_end("changed", &Vec::from_iter(changes).join("; "), &std::mem::take(&mut update.receipt));
-                app.output.text(&csv_row(screen::csv_cells(&lists, &update.screened).into_iter().chain(end)))?;
+                app.output.event(&csv_row(screen::csv_cells(&lists, &update.screened).into_iter().chain(end)))?;
             }
             Some(Ok(News::Changed(update))) if app.output.is_json() => {
-                app.output.text(&to_json(&update).to_string())?
+                app.output.event(&to_json(&update).to_string())?
             }
             Some(Ok(News::Changed(mut update))) => {
                 code_lists.instruct(&app.client, update.screened.candidates.iter_mut()).await;
-                app.output.text(&text(&lists, &update))?;
+                app.output.event(&text(&lists, &update))?;
             }
             Some(Ok(News::Gaps(gaps))) if gaps.is_empty() => state(app, "gaps", "GAPS CLOSED", &gaps)?,
             Some(Ok(News::Gaps(gaps))) => state(app, "gaps", "NOT FULLY WATCHED", &gaps)?,
@@ -94,7 +94,7 @@ fn fail(app: &App, failure: Failure) -> Result<Exit, Failure> {
 
 /// Prints an event of the whole watch. It is complete if there are no `reasons`.
 fn state(app: &App, event: &str, heading: &str, reasons: &[String]) -> Result<(), Failure> {
-    app.output.text(&if app.output.is_csv() {
+    app.output.event(&if app.output.is_csv() {
         let mut cells: [String; CSV_COLUMNS] = Default::default();
         if !reasons.is_empty() {
             (cells[0], cells[CSV_REASONS]) = (Outcome::NotFullySearched.name().to_owned(), reasons.join("; "));

@@ -165,6 +165,8 @@ impl Guesses {
             if travellers[at].candidates.iter().all(|known| known.alert_id != found.candidate.alert_id) {
                 let is_shown = found.grade == Grade::Strong || namesakes == Namesakes::Show;
                 travellers[at].add_guess(&found.text, is_shown.then_some(found.candidate));
+            } else {
+                travellers[at].also_guessed.push(found.candidate.alert_id);
             }
         }
         if let Some(cause) = failure {

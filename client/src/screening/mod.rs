@@ -116,6 +116,8 @@ pub struct Screened {
     pub reasons: Vec<String>,
     /// Warnings about the traveller's data.
     pub warnings: Vec<String>,
+    /// The ids of those of its own candidates that a [guess](Self::guesses) has matched too.
+    pub also_guessed: Vec<String>,
 }
 
 impl Screened {
@@ -212,9 +214,11 @@ impl Screened {
         self.candidates.sort_by(|a, b| a.alert_id.cmp(&b.alert_id).then(a.rank().cmp(&b.rank())));
         self.candidates.dedup_by(|other, best| {
             let is_same = other.alert_id == best.alert_id;
-            // Only the query with the cleared document has the clearance.
-            if is_same && best.clearance.is_none() {
-                best.clearance = other.clearance.take();
+            let by_number = |it: &pb::Candidate| it.explanation.as_ref().is_some_and(|it| !it.number_kind.is_empty());
+            // Only the query with the cleared document has the clearance. It does not excuse a match by another one.
+            if is_same {
+                let clearance = best.clearance.take().or(other.clearance.take());
+                best.clearance = clearance.filter(|_| !by_number(best) && !by_number(other));
             }
             is_same
         });

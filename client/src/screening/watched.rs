@@ -122,6 +122,11 @@ impl Watched {
         // From now on the watch follows that alert.
         self.unwatched.candidates.retain(|it| find(&after, &it.alert_id).is_none());
         let mut screened = self.with_results(self.unwatched.clone());
+        for id in self.unwatched.also_guessed.iter().filter(|id| find(&after, id).is_none()) {
+            screened
+                .reasons
+                .push(format!("its other text matched alert {id} too, and is not watched: screen it again"));
+        }
         // The best match may come from a query whose new result is still on its way.
         for newer in newest {
             let is_older = |it: &&mut pb::Candidate| it.alert_id == newer.alert_id && it.version < newer.version;
@@ -192,6 +197,29 @@ mod tests {
             let traveller = &mut watched([Some((1, 80)), None]);
             assert_eq!(told(traveller, 1, Some((2, score)), NewCandidate), first);
             assert_eq!(told(traveller, 0, None, Gone), Some((vec![Unspecified], 2)));
+        }
+    }
+
+    #[test]
+    fn a_traveller_is_not_cleared_of_an_alert_that_a_guess_matched_too() {
+        let screened = Screened { also_guessed: vec!["a".into()], ..Screened::default() };
+        let first = BatchAnswer { answer: result(0, Some((1, 90))), context: None };
+        let gone = pb::WatchedAnswer { result: Some(result(0, None)), ..Default::default() };
+        let update = Watched::new(screened, vec![first]).update(vec![gone], None).unwrap();
+        assert_eq!(update.screened.outcome(), super::super::Outcome::NotFullySearched);
+    }
+
+    #[test]
+    fn a_match_by_number_removes_the_clearance_of_another_document() {
+        let by_name = pb::Candidate { clearance: Some(Default::default()), ..Default::default() };
+        let explanation = Some(pb::Explanation { number_kind: "document".into(), ..Default::default() });
+        let by_number = pb::Candidate { explanation, ..Default::default() };
+        for (other, is_cleared) in [(by_number, false), (pb::Candidate::default(), true)] {
+            for candidates in [vec![by_name.clone(), other.clone()], vec![other, by_name.clone()]] {
+                let mut screened = Screened::default();
+                screened.add_candidates(candidates);
+                assert_eq!(screened.candidates[0].clearance.is_some(), is_cleared);
+            }
         }
     }
 

@@ -6,12 +6,12 @@ use super::{
     *,
 };
 
-const PASSPORT: &str = "L898902C3";
+pub(super) const PASSPORT: &str = "L898902C3";
 /// The specimen of ICAO Doc 9303, which has that number.
 const MRZ: &str = "P<UTOERIKSSON<<ANNA<MARIA<<<<<<<<<<<<<<<<<<<\nL898902C36UTO7408122F1204159ZE184226B<<<<<10";
 
 /// The name and date of the first person, with a document.
-fn query(number: &str) -> pb::Query {
+pub(super) fn query(number: &str) -> pb::Query {
     let names = Vec::from_iter(identity(&mut person(1, "arrest")).names[0].parts.iter().map(|it| it.text.clone()));
     let named = pb::Query::person(names.join(" ")).born(pb::PartialDate::ymd(1980, 2, 3));
     pb::Query { person: named.person, ..pb::Query::document(number) }
@@ -24,7 +24,7 @@ async fn clearance(world: &World, caller: Caller, number: &str) -> Option<pb::Cl
     response.sources[0].candidates.remove(0).clearance
 }
 
-async fn cleared(number: &str) -> (World, String, pb::Hit) {
+pub(super) async fn cleared(number: &str) -> (World, String, pb::Hit) {
     let world = World::current();
     let id = world.create(1, "arrest");
     let hit = report(&world, gate(), pb::Hit { traveller: query(number).traveller(), ..hit(&id) }).await;

@@ -220,3 +220,23 @@ async fn a_watch_is_bounded_in_size_and_time() {
     world.clock.0.fetch_add(2 * DAY_MS, Relaxed);
     assert_eq!(watcher.poll(&world).await.unwrap_err(), "TOKEN_INVALID");
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_lapsed_clearance_and_a_new_match_by_number_are_told() {
+    use super::{
+        clearances::{PASSPORT, cleared, query},
+        notices::{confirmed, report},
+    };
+    let (world, id, hit) = cleared(PASSPORT).await;
+    let mut watcher = Watcher::new(gate(), [pb::KeyedQuery { key: "a".into(), query: Some(query(PASSPORT)) }]);
+    watcher.poll(&world).await.unwrap();
+    world.clock.0.fetch_add(1, Relaxed);
+    report(&world, caller(Role::Search, "met"), pb::Hit { traveller: hit.traveller, ..confirmed(&id) }).await;
+    assert_eq!(watcher.news(&world).await, news(&[("a", AnswerDifference::Unspecified)]));
+    world.edit(&id, |it| {
+        let documents = &mut identity(it).documents;
+        documents.push(documents[0].clone());
+        documents[1].number = PASSPORT.into();
+    });
+    assert_eq!(watcher.news(&world).await, news(&[("a", AnswerDifference::Unspecified)]));
+}

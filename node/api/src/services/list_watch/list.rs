@@ -12,7 +12,7 @@ use alert_core::{
     limits::{BATCH_QUERIES_PER_MESSAGE_MAX, QUERY_TEXT_BYTES_MAX},
     pb,
     search::{LabelSource, query::ParsedQuery, sieve::Sieve},
-    state::{Change, FeedEntries},
+    state::{Change, FeedEntries, hit_subject, read_hit},
 };
 use alert_runtime::limits::BATCH_SLICE_QUERIES;
 use parking_lot::Mutex;
@@ -44,7 +44,9 @@ pub struct Changes {
     pub revision: u64,
     /// The alerts that it changed, whether or not the caller sees them.
     pub alerts: BTreeSet<AlertId>,
-    /// The positions of the queries that one of their new versions may answer.
+    /// The alerts whose hits it changed. A hit can end a clearance.
+    pub alerts_with_hits: BTreeSet<AlertId>,
+    /// The positions of the queries that a new version of an alert may answer.
     pub queries: BTreeSet<usize>,
 }
 
@@ -138,6 +140,9 @@ impl List {
         let (mut feed, mut room) = (FeedEntries::after(view, after)?, Room::new(usize::MAX, gone));
         let mut changes = Changes { revision: reading.handle.meta.revision, ..Changes::default() };
         while let Some((revision, entry)) = feed.next_entry()? {
+            if let Change::Hit { id } = entry.change {
+                changes.alerts_with_hits.extend(read_hit(view, id)?.map(|it| hit_subject(&it.alert_id)));
+            }
             if let Change::Alert { id, version, after: label, .. } = entry.change {
                 changes.alerts.insert(id);
                 // A hidden alert causes no search, so neither a quota nor a receipt reveals it.

@@ -44,10 +44,22 @@ impl Basis {
 struct Summary {
     /// Those of this store.
     candidates: BTreeMap<AlertId, Shown>,
+    /// The candidates with a clearance.
+    cleared: BTreeSet<AlertId>,
+    /// The candidates that match by a number.
+    by_number: BTreeSet<AlertId>,
     has_left_out: bool,
     /// The persons left out need no second look.
     are_namesakes: bool,
     is_incomplete: bool,
+}
+
+impl Summary {
+    /// True if a candidate of both results has lost its clearance, or now matches by a number.
+    fn is_firmer_than(&self, earlier: &Self, id: &AlertId) -> bool {
+        earlier.cleared.contains(id) && !self.cleared.contains(id)
+            || self.by_number.contains(id) && !earlier.by_number.contains(id)
+    }
 }
 
 #[derive(Serialize, Deserialize)]
@@ -127,9 +139,11 @@ impl Position {
         self.newest_revision = self.newest_revision.max(revision);
     }
 
-    pub fn note_changes(&mut self, Changes { revision, alerts, queries }: Changes) {
+    pub fn note_changes(&mut self, Changes { revision, alerts, alerts_with_hits, queries }: Changes) {
         for entry in &mut self.entries {
-            entry.is_due |= entry.last.iter().flat_map(|it| it.candidates.keys()).any(|id| alerts.contains(id));
+            let Some(last) = &entry.last else { continue };
+            entry.is_due |=
+                last.candidates.keys().any(|id| alerts.contains(id)) || !last.cleared.is_disjoint(&alerts_with_hits);
         }
         queries.into_iter().for_each(|position| self.entries[position].is_due = true);
         self.revision = revision;
@@ -144,10 +158,10 @@ impl Position {
     ) -> ApiResult<Option<pb::WatchedAnswer>> {
         let findings = Findings::of_batch(&result, None);
         let mut now = Summary {
-            candidates: BTreeMap::new(),
             has_left_out: findings.coincidences > 0,
             are_namesakes: result.warnings.iter().any(|it| it.code == Findings::CHANCE_NAMESAKES),
             is_incomplete: !findings.reasons.is_empty(),
+            ..Summary::default()
         };
         for candidate in result.sources.iter().flat_map(|it| &it.candidates) {
             // The id of a live source's alert is no UUID.
@@ -156,12 +170,17 @@ impl Position {
                 .ok_or_else(|| ApiError::internal(format!("candidate {id} has vanished from a snapshot")))?;
             now.candidates
                 .insert(id, Shown::of(&stored, &reading.viewer, &reading.rules, reading.handle.meta.time_ms)?);
+            now.cleared.extend(candidate.clearance.as_ref().map(|_| id));
+            now.by_number.extend(candidate.explanation.as_ref().filter(|it| !it.number_kind.is_empty()).map(|_| id));
         }
         self.newest_revision = self.newest_revision.max(reading.handle.meta.revision);
         let entry = &mut self.entries[position];
         let (is_first, last) = (entry.last.is_none(), entry.last.take().unwrap_or_default());
         let change = |id: &AlertId| {
-            let differences = compare(last.candidates.get(id), now.candidates.get(id));
+            let mut differences = compare(last.candidates.get(id), now.candidates.get(id));
+            if differences.is_empty() && now.is_firmer_than(&last, id) {
+                differences.push(pb::AnswerDifference::Unspecified);
+            }
             let differences = Vec::from_iter(differences.into_iter().map(i32::from));
             (!differences.is_empty()).then(|| pb::CandidateChange { alert_id: id.to_string(), differences })
         };
