@@ -28,6 +28,7 @@ pub fn differences(differences: &[i32], compared: Compared) -> String {
             AnswerDifference::OtherSubject => ["other subject", "other subject", "shown with another subject"],
             AnswerDifference::OtherAction => ["other action", "other action", "shown with another action"],
             AnswerDifference::OtherWarning => ["other warning", "other warning", "shown with another warning"],
+            AnswerDifference::SecondLook => ["needs a second look"; 3],
             AnswerDifference::Unspecified => ["changed: read it again", "changed: read it again", "shown differently"],
         };
         match compared {

@@ -233,8 +233,9 @@ impl Api {
             Some(_) if notice_ids.is_empty() || !reading.has_level(DIFFERENCES_LEVEL)? => {
                 Ok(Command::HitMessage { id, message, answers })
             }
-            Some(_) => Ok(Command::AcknowledgeNotices {
+            Some(found) => Ok(Command::AcknowledgeNotices {
                 id,
+                reads_covert: reads_covert_notices(&reading, &found.hit),
                 notice_ids: notice_ids.to_vec(),
                 message: has_text.then_some(message),
             }),

@@ -213,3 +213,50 @@ async fn a_notice_from_before_feature_version_6_is_named_like_any_other() {
         (vec![vec![Gone]], vec![HitTurn::Owner])
     );
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_second_agreement_without_covert_alerts_marks_no_covert_difference_as_read() {
+    let world = World::current();
+    let categories = ["arrest", "discreet-check"].into_iter().flat_map(|it| code("category", it)).collect();
+    world.put_agreement(&pb::Agreement { categories, covert: true, ..agreement("fr") });
+    world.agree("open");
+    let id = world.create(1, "arrest");
+    let hit = report(&world, partner(), confirmed(&id)).await;
+    world.edit(&id, |it| set_category(it, "discreet-check"));
+    let notice_ids = vec![notices(&world, partner(), &hit).await[0].id];
+    let request =
+        pb::ConverseRequest { context: under("open"), hit_id: hit.id.clone(), notice_ids, ..Default::default() };
+    call(&world, partner(), request).await.unwrap();
+    let unread = Vec::from_iter(notices(&world, partner(), &hit).await.into_iter().filter(|it| it.is_unread));
+    assert!(matches!(&unread[..], [it] if it.differences().eq([OtherAction])), "{unread:?}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_partner_keeps_a_clearance_from_before_feature_version_6_under_a_narrowed_agreement() {
+    let world = World::new();
+    world.agree("fr");
+    let cleared = pb::Hit { outcome: code("hit-outcome", "not-the-subject"), ..confirmed(&world.create(1, "arrest")) };
+    let hit = report(&world, partner(), cleared).await;
+    world.run(nca(), alert_core::state::command::Command::Enable { level: 6 });
+    world.change_agreement("fr", |it| it.categories = Vec::from_iter(code("category", "missing")));
+    assert!(told(&world, partner(), &hit).await.is_empty());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_corrected_plate_is_another_subject_even_if_a_stronger_number_stays() {
+    fn car(alert: &mut pb::Alert) -> &mut pb::Vehicle {
+        match &mut alert.objects.as_mut().unwrap().objects[0].detail {
+            Some(pb::object::Detail::Vehicle(it)) => it,
+            _ => panic!("a vehicle"),
+        }
+    }
+    let mut stolen = super::watching::vehicle(1);
+    car(&mut stolen).vin = "1M8GDM9AXKP042788".into();
+    for alert in [pb::Alert { objects: stolen.objects.clone(), ..person(1, "arrest") }, stolen] {
+        let world = World::current();
+        let id = world.create_alert(1, alert);
+        let hit = report(&world, gate(), confirmed(&id)).await;
+        world.edit(&id, |it| car(it).plate.as_mut().unwrap().number = "AB01CDF".into());
+        assert_eq!(told(&world, gate(), &hit).await, [[OtherSubject]]);
+    }
+}

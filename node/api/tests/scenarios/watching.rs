@@ -216,7 +216,7 @@ async fn what_leaves_the_filter_is_a_removal_like_a_deletion() {
 }
 
 /// An alert for a stolen vehicle, kept by the National Crime Agency.
-fn vehicle(number: u64) -> pb::Alert {
+pub(super) fn vehicle(number: u64) -> pb::Alert {
     let object = pb::Object {
         class: code("object-class", "vehicle"),
         status: code("object-status", "stolen"),

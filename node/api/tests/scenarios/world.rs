@@ -196,11 +196,15 @@ impl World {
 
     /// Changes the content of an alert.
     pub fn edit(&self, id: &str, change: impl FnOnce(&mut pb::Alert)) {
+        self.edit_as(nca(), id, change);
+    }
+
+    pub fn edit_as(&self, bureau: Caller, id: &str, change: impl FnOnce(&mut pb::Alert)) {
         let id: AlertId = id.parse().unwrap();
         let bytes = self.store.view().get(Family::Alerts, id.as_bytes()).unwrap().unwrap();
         let mut alert = pb::Alert { lifecycle: None, ..StoredAlert::decode(&bytes).unwrap().to_alert().unwrap() };
         change(&mut alert);
-        self.run(nca(), Command::Update { id, expected_version: 0, alert: alert.encode_to_vec() });
+        self.run(bureau, Command::Update { id, expected_version: 0, alert: alert.encode_to_vec() });
     }
 
     pub fn erase(&self, id: &str) {

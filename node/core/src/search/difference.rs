@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     candidate::CandidateScope,
-    subject_keys::{SubjectKey, SubjectKeys, hash, name_keys},
+    subject_keys::{SubjectKey, SubjectKeys, hash, name_keys, object_keys},
 };
 use crate::{
     alert::{RecordError, RuleSet, StoredAlert, Viewer, lifecycle::action_for, shown_action, tell_apart},
@@ -22,7 +22,7 @@ use crate::{
 pub struct Shown {
     /// Any caller can tell by a search that one of these is lost.
     keys: SubjectKeys,
-    /// Further facts about the subject. A later version may add to them.
+    /// Each name, date, number and other fact about the subject. A later version may add to them.
     facts: BTreeSet<SubjectKey>,
     action: SubjectKey,
     warnings: SubjectKey,
@@ -83,10 +83,12 @@ impl Shown {
         let (alert, agreement) = (stored.to_alert()?, viewer.agreement());
         let may_read = |section| agreement.is_none_or(|it| it.record_field(section));
         let may_have = |section, field| may_read(section) || agreement.is_some_and(|it| it.candidate_field(field));
-        let facts = match may_read("identities") {
-            true => facts(&alert),
-            false => kinds(&alert).filter(|_| may_have("identities", "identity_kind")).collect(),
-        };
+        let (keys, mut facts) = SubjectKeys::with_all(&alert, &|word| &word.original);
+        match may_read("identities") {
+            true => facts.extend(self::facts(&alert)),
+            false => facts.extend(kinds(&alert).filter(|_| may_have("identities", "identity_kind"))),
+        }
+        facts.extend(object_keys(&alert).filter(|_| may_read("objects")));
 
         let shown = shown_action(&alert, viewer, rules, at_ms).unwrap_or_default();
         // National callers get the owner's texts even beside a substitute action.
@@ -105,7 +107,7 @@ impl Shown {
         alert.lifecycle.iter().for_each(|lifecycle| scope.add_restrictions(lifecycle, &mut notes));
         let victims = tell_apart(&stored.alert, viewer)?.unwrap_or_default();
         let warnings = hash((BTreeSet::from_iter(encoded(markers)), notes.notes, victims.encode_to_vec()));
-        Ok(Self { keys: SubjectKeys::of(&alert), facts, action, warnings })
+        Ok(Self { keys, facts, action, warnings })
     }
 
     /// The parts that notices of feature version 5 compare. Without a viewer, the action's code does not count.

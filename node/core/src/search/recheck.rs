@@ -75,6 +75,16 @@ pub fn recheck(view: &dyn View, rules: &RuleSet, query: &ParsedQuery, past: &Pas
     Ok(check.result)
 }
 
+/// How a query matches one version of an alert.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Match {
+    /// Not at all, or as one of many chance namesakes.
+    None,
+    /// The answer only counts the person, who may be worth a second look.
+    LeftOut,
+    Candidate,
+}
+
 struct Check<'a> {
     view: &'a dyn View,
     rules: &'a RuleSet,
@@ -114,24 +124,28 @@ impl Check<'_> {
         })?;
         let Some(last) = around.last() else { return Ok(()) };
         if let Some(had) = had.as_ref().filter(|_| is_shown)
-            && self.matches_alone(id, had)?
+            && let had_match = self.match_alone(id, had)?
+            && had_match != Match::None
         {
             let before = Shown::of(had, past.viewer, self.rules, had.header.changed_at_ms)?;
-            let after = self.answer_at(id, last, last_ms)?;
+            let after = self.answer_at(id, last, last_ms)?.filter(|it| it.0 >= had_match).map(|it| it.1);
             return self.note(id, had, after.as_ref().map(|_| last), compare(Some(&before), after.as_ref()));
         }
         // If the node had it in force, the search left it out on purpose, for example as a likely namesake.
         let left_out = had.as_ref().map(|it| self.answer_at(id, it, it.header.changed_at_ms)).transpose()?.flatten();
         let starts = around.iter().map(|it| (it, it.header.changed_at_ms.max(first_ms)));
+        let mut second_look = None;
         for (stored, at_ms) in starts.chain([(last, last_ms)]).rev() {
-            if let Some(after) = self.answer_at(id, stored, at_ms)?
-                && left_out.as_ref() != Some(&after)
-                && (stored.header.version != current_version || self.matches_today(id, stored)?)
-            {
-                return self.note(id, stored, None, compare(None, Some(&after)));
+            let answer = self.answer_at(id, stored, at_ms)?;
+            let Some((alone, after)) = answer.filter(|it| left_out.as_ref() != Some(it)) else { continue };
+            let today = if stored.header.version == current_version { self.match_today(id, stored)? } else { None };
+            match today.unwrap_or(alone) {
+                Match::Candidate => return self.note(id, stored, None, compare(None, Some(&after))),
+                Match::LeftOut if left_out.is_none() => _ = second_look.get_or_insert(stored),
+                Match::LeftOut | Match::None => {}
             }
         }
-        Ok(())
+        second_look.map_or(Ok(()), |stored| self.note(id, stored, None, vec![Difference::SecondLook]))
     }
 
     /// Adds a finding about `version`, if there are differences. It also tells of `other`.
@@ -152,7 +166,7 @@ impl Check<'_> {
     }
 
     /// What the query gives for this version at `at_ms`, if no later version replaces it.
-    fn answer_at(&self, id: AlertId, stored: &StoredAlert, at_ms: u64) -> Result<Option<Shown>, ViewError> {
+    fn answer_at(&self, id: AlertId, stored: &StoredAlert, at_ms: u64) -> Result<Option<(Match, Shown)>, ViewError> {
         if !Moment::at(at_ms).is_in_force(stored)? {
             return Ok(None);
         }
@@ -163,15 +177,20 @@ impl Check<'_> {
             suspended_in: restrictions.suspended_in,
             ..Label::clone(&*read_label(self.view, stored.header.label)?)
         };
-        let is_found = self.past.viewer.sight(&label) != Sight::Hidden && self.matches_alone(id, stored)?;
-        Ok(is_found.then(|| Shown::of(stored, self.past.viewer, self.rules, at_ms)).transpose()?)
+        if self.past.viewer.sight(&label) == Sight::Hidden {
+            return Ok(None);
+        }
+        match self.match_alone(id, stored)? {
+            Match::None => Ok(None),
+            how => Ok(Some((how, Shown::of(stored, self.past.viewer, self.rules, at_ms)?))),
+        }
     }
 
-    /// False if the ordinary search leaves out this current version as a likely namesake.
-    fn matches_today(&mut self, id: AlertId, stored: &StoredAlert) -> Result<bool, ViewError> {
+    /// How the ordinary search, which knows the namesakes, treats this current version. `None` if it cannot tell.
+    fn match_today(&mut self, id: AlertId, stored: &StoredAlert) -> Result<Option<Match>, ViewError> {
         // The search cannot show it while its start or the end of a restriction waits to be applied.
         if self.past.viewer.sight(&*read_label(self.view, stored.header.label)?) == Sight::Hidden {
-            return Ok(true);
+            return Ok(None);
         }
         let limits = SearchLimits { max_candidates: self.past.max_candidates, except: None };
         let today = match self.today.take() {
@@ -180,15 +199,24 @@ impl Check<'_> {
                 run(self.view, self.query, self.past.viewer, &Labels(self.view), self.rules.search_profile(), limits)?
             }
         };
-        let matches = today.found.iter().any(|it| it.id == id) || today.truncation.is_some();
+        let how = match () {
+            () if today.found.iter().any(|it| it.id == id) => Some(Match::Candidate),
+            () if today.second_looks.contains(&id) => Some(Match::LeftOut),
+            () => today.truncation.is_none().then_some(Match::None),
+        };
         self.today = Some(today);
-        Ok(matches)
+        Ok(how)
     }
 
     /// The version has no namesakes in an index of its own, so this errs towards a match.
-    fn matches_alone(&self, id: AlertId, stored: &StoredAlert) -> Result<bool, ViewError> {
+    fn match_alone(&self, id: AlertId, stored: &StoredAlert) -> Result<Match, ViewError> {
         let index = SingleIndex::new(id, stored, self.query.normaliser)?;
-        Ok(!index.search(self.view, self.query, self.past.viewer, self.rules)?.found.is_empty())
+        let answer = index.search(self.view, self.query, self.past.viewer, self.rules)?;
+        Ok(match () {
+            () if !answer.found.is_empty() => Match::Candidate,
+            () if answer.coincidences > 0 => Match::LeftOut,
+            () => Match::None,
+        })
     }
 }
 

@@ -63,6 +63,8 @@ pub struct SearchAnswer {
     pub found: Vec<Found>,
     /// Persons that match but were suppressed: likely namesakes, and rare names with another date of birth.
     pub coincidences: u32,
+    /// Those of them that are worth a second look, sorted.
+    pub second_looks: Vec<AlertId>,
     /// Set when a limit cut the search short.
     pub truncation: Option<pb::Truncation>,
     /// What it cost.
@@ -186,9 +188,12 @@ fn search(
         limit_value,
         narrow_by: query.narrow_by().into(),
     });
+    let mut second_looks = Vec::from_iter(doubted.iter().filter(|it| *it.1 >= SECOND_LOOK_BITS).map(|it| *it.0));
+    second_looks.sort_unstable();
     let answer = SearchAnswer {
         found: found.into_iter().map(|found| *found).collect(),
         coincidences: doubted.len() as u32,
+        second_looks,
         truncation: gap.or(truncation),
         counters: session.counters,
     };

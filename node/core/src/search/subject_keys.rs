@@ -8,6 +8,7 @@ use prost::Message;
 use serde::{Deserialize, Serialize};
 
 use super::{
+    identifier,
     normalise::{name::Token, number::NumberKind, scripts::Script},
     sharing::{is_about_an_object, is_strong, of_subject},
     version::SHIPPED,
@@ -55,6 +56,12 @@ pub(super) fn name_keys(forms: &[pb::NameForm]) -> impl Iterator<Item = SubjectK
 /// The key of a document's number; `None` if the text has neither letters nor digits.
 pub(crate) fn document_key(number: &str) -> Option<SubjectKey> {
     Some(SHIPPED[0].plain(number)).filter(|it| !it.is_empty()).map(hash)
+}
+
+/// One key for each number of an object, also of a car that is attached to a person's alert.
+pub(super) fn object_keys(alert: &pb::Alert) -> impl Iterator<Item = SubjectKey> {
+    let numbers = identifier::of_sections(None, alert.objects.as_ref(), SHIPPED[0]);
+    numbers.into_iter().map(|it| hash(("object", it.kind as u8, it.number)))
 }
 
 fn identities(alert: &pb::Alert) -> impl Iterator<Item = &pb::Identity> {
@@ -126,6 +133,11 @@ impl SubjectKeys {
     }
 
     fn spelt(alert: &pb::Alert, spelling: Spelling<'_>) -> Self {
+        Self::with_all(alert, spelling).0
+    }
+
+    /// Also returns a key for each name, date of birth and number, however little it identifies.
+    pub fn with_all(alert: &pb::Alert, spelling: Spelling<'_>) -> (Self, BTreeSet<SubjectKey>) {
         let (mut all, mut identifying) = (BTreeSet::new(), BTreeSet::new());
         let mut add = |key, is_identifying: bool| {
             all.insert(key);
@@ -159,9 +171,9 @@ impl SubjectKeys {
                 alert.objects.as_ref().map(Message::encode_to_vec),
             ))
         } else {
-            hash(all)
+            hash(&all)
         };
         identifying.extend((!is_nameless).then_some(whole));
-        Self { whole, identifying }
+        (Self { whole, identifying }, all)
     }
 }

@@ -192,10 +192,16 @@ fn execute(step: &mut Context<'_, '_>, command: Command, position: Option<LinePo
         Command::PutAttachmentChunk { id, hash, number, bytes } => step.put_attachment_chunk(id, hash, number, bytes),
         Command::SealAttachment { id, hash } => step.seal_attachment(id, hash),
         Command::ReportHit { id, hit } => hits::report(step, id, &hit),
-        Command::HitMessage { id, message, answers } => hits::message(step, id, Some(&message), answers, &[]),
-        Command::AcknowledgeNotices { id, notice_ids, message } => {
-            hits::message(step, id, message.as_deref(), false, &notice_ids)
+        Command::HitMessage { id, message, answers } => {
+            hits::message(step, id, Some(&message), answers, hits::NoticesRead::default())
         }
+        Command::AcknowledgeNotices { id, notice_ids, message, reads_covert } => hits::message(
+            step,
+            id,
+            message.as_deref(),
+            false,
+            hits::NoticesRead { notice_ids: &notice_ids, reads_covert },
+        ),
         Command::SwitchNormaliser { version } => policy::switch_normaliser(step, version),
         Command::Found { .. }
         | Command::FoundAbroad { .. }

@@ -262,8 +262,9 @@ pub enum Command {
     AwaitLoad,
     /// The state hashes differ and none has a majority. It holds until the next `ConfirmHash`. Feature version 6.
     DoubtHash,
-    /// Marks these notices on a hit as read, and may add an encoded `pb::HitMessage`. Feature version 6.
-    AcknowledgeNotices { id: AlertId, notice_ids: Vec<u64>, message: Option<Vec<u8>> },
+    /// Marks these notices on a hit as read, and may add an encoded `pb::HitMessage`. Without `reads_covert`, their
+    /// covert differences stay unread. Feature version 6.
+    AcknowledgeNotices { id: AlertId, notice_ids: Vec<u64>, message: Option<Vec<u8>>, reads_covert: bool },
 }
 
 /// See `pb::SyncStep`.

@@ -362,6 +362,24 @@ async fn a_batch_is_checked_query_by_query_also_by_name() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_missed_second_look_is_a_finding_and_one_that_the_port_asked_for_is_not() {
+    let mut port = Port::new().await;
+    port.create(1, "arrest").await;
+    sleep(SECOND).await;
+    port.cut();
+    let missed = port.create(2, "arrest").await;
+    sleep(10 * SECOND).await;
+    for number in [1, 2] {
+        let identity = person(number, "arrest").identities.unwrap().identities.remove(0);
+        let name = Vec::from_iter(identity.names[0].parts.iter().map(|it| it.text.clone())).join(" ");
+        let query = pb::Query::person(name).born(pb::PartialDate::ymd(1931, 11, 27));
+        port.ask(gate(Role::Search), query, "1800").await.unwrap();
+    }
+    port.heal().await;
+    assert_eq!(port.differences().await, [(missed, vec![AnswerDifference::SecondLook])].into());
+}
+
+#[tokio::test(start_paused = true)]
 async fn every_difference_is_a_finding_for_the_bureau_and_for_the_callers_that_may_know_of_it() {
     let mut port = Port::new().await;
     let mut ids = Vec::new();

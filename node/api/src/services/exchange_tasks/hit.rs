@@ -10,7 +10,7 @@ use alert_core::{
     state::{
         DIFFERENCES_LEVEL, HitStatus,
         exchange::{Delivery, HitSync},
-        is_cleared, is_same_message, read_command_level,
+        hide_covert, is_cleared, is_same_message, read_command_level,
     },
 };
 use prost::Message;
@@ -37,7 +37,11 @@ impl Exchange<'_> {
         // An earlier release would drop `notice` from a command.
         let keeps_notices = read_command_level(&*self.here.view)? >= DIFFERENCES_LEVEL;
         let storable = |mut hit: pb::Hit| {
-            hit.conversation.iter_mut().for_each(|it| _ = it.notice.take_if(|_| !keeps_notices));
+            if !keeps_notices {
+                // Without `notice`, an open desk could read a covert one.
+                hide_covert(&mut hit);
+                hit.conversation.iter_mut().for_each(|it| it.notice = None);
+            }
             hit
         };
         theirs = storable(theirs);

@@ -13,10 +13,7 @@ mod terms;
 
 use std::{
     io,
-    sync::{
-        Arc,
-        atomic::{AtomicU64, Ordering},
-    },
+    sync::{Arc, atomic::Ordering},
     time::Duration,
 };
 
@@ -41,7 +38,7 @@ use tokio::{
 };
 use tonic::{Status, transport::Server};
 
-use super::{World, agreement, caller, code, context, fake::FakeClock, live_sources, nca, person, world};
+use super::{World, agreement, caller, code, context, live_sources, nca, person, world};
 
 const FOLLOWED: &str = "NL-ALERTS";
 /// The United Kingdom's agreement, and the Netherlands'.
@@ -156,8 +153,12 @@ struct States {
 impl States {
     /// Both have an agreement. Nothing is followed or asked live yet.
     fn new() -> Self {
-        let clock = Arc::new(FakeClock(AtomicU64::new(world::START_MS)));
-        let (gb, nl) = (World::of("GB", clock.clone()), Arc::new(World::of("NL", clock.clone())));
+        Self::with(World::current())
+    }
+
+    fn with(gb: World) -> Self {
+        let clock = gb.clock.clone();
+        let nl = Arc::new(World::of("NL", clock.clone()));
         tokio::spawn(async move {
             loop {
                 sleep(Duration::from_millis(TICK_MS)).await;

@@ -89,3 +89,25 @@ async fn a_partner_hears_of_the_end_keeps_the_name_and_the_owner_is_warned() {
     assert_eq!((entry.turn(), &*entry.subject, entry.hit.unwrap().report), (pb::HitTurn::Reporter, "", None));
     assert_eq!(inbox(&gb, nca(), None).await, []);
 }
+
+#[tokio::test(start_paused = true)]
+async fn an_open_desk_learns_only_that_a_live_sources_alert_is_gone_when_it_becomes_covert() {
+    for gb in [World::new(), World::current()] {
+        let (states, desk) = (States::with(gb), caller(Role::SearchOpen, "met"));
+        let id = states.create(1, |it| core(it).category = code("category", "locate"));
+        states.ask_live();
+        confirm(&states.gb, desk.clone(), None, &states.search(1).await.1[0].alert_id).await;
+        until("the report", async || list(&states.nl, dutch(Role::Bureau)).await.len() == 1).await;
+        states.nl.edit_as(dutch(Role::Bureau), &id, |it| core(it).category = code("category", "discreet-check"));
+        until("the notice", async || !texts(&list(&states.gb, desk.clone()).await).is_empty()).await;
+        let changes =
+            |cursor| call(&states.gb, desk.clone(), pb::ListHitChangesRequest { cursor, ..Default::default() });
+        let cursor = changes(Vec::new()).await.unwrap().cursor;
+        states.cancel(&id);
+        sleep(Duration::from_secs(30)).await;
+        let hits = list(&states.gb, desk.clone()).await;
+        assert!(matches!(&texts(&hits)[..], [it] if it.contains("has ended")), "{hits:?}");
+        assert!(changes(cursor).await.unwrap().hit_ids.is_empty());
+        states.leader.abort();
+    }
+}

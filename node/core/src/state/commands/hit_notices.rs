@@ -69,7 +69,7 @@ pub(super) struct Told {
 /// One side of a comparison: a version, or none after an erasure, and the reporter's agreement if it is a partner.
 type Side<'a> = (Option<&'a Loaded>, Option<&'a pb::Agreement>);
 
-/// A hit whose reporter may have acted, with the version that it saw.
+/// A hit, with the version that its reporter saw.
 pub(super) struct Case {
     id: AlertId,
     hit: pb::Hit,
@@ -79,7 +79,7 @@ pub(super) struct Case {
 
 impl Case {
     fn read(view: &dyn View, id: AlertId) -> Result<Option<Self>, ViewError> {
-        let Some(hit) = hits::read_stored_hit(view, id)?.filter(|it| !hits::is_cleared(it)) else { return Ok(None) };
+        let Some(hit) = hits::read_stored_hit(view, id)? else { return Ok(None) };
         let Some(seen) = read_version(view, hits::hit_subject(&hit.alert_id), hit.version_seen)? else {
             return Ok(None);
         };
@@ -183,7 +183,8 @@ impl Case {
     }
 
     fn write(&self, writer: &mut Writer<'_>, rules: &RuleSet, told: &Told, current: &Loaded) -> Result<(), ViewError> {
-        if told.differences.is_empty() {
+        // Nobody acts on a cleared namesake.
+        if told.differences.is_empty() || hits::is_cleared(&self.hit) {
             return Ok(());
         }
         let from = read_delivery(writer.view(), self.id)?.is_none().then(|| pb::Party::new(rules.home()));
@@ -343,7 +344,7 @@ impl Remnant {
     /// Notifies the reporters of an alert that is about to be erased, and returns the notices that are unread.
     pub fn collect(step: &mut Context<'_, '_>, alert: AlertId, current: &Loaded) -> Result<Vec<Self>, ViewError> {
         let (mut remnants, now_ms) = (Vec::new(), step.now_ms());
-        for case in Case::all(step.writer.view(), alert)? {
+        for case in Case::all(step.writer.view(), alert)?.into_iter().filter(|it| !hits::is_cleared(&it.hit)) {
             case.tell(step.writer, step.rules, current, None)?;
             let (view, Case { id, hit, seen, .. }) = (step.writer.view(), case);
             let (status, from) = (HitStatus::read(view, id)?, Some(pb::Party::new(step.rules.home())));

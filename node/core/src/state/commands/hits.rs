@@ -172,13 +172,21 @@ fn count_unanswered(view: &dyn View, alert: AlertId, country: &str) -> Result<us
     Ok(count)
 }
 
-/// Adds a message, or marks the notices with `notice_ids` as read, or both.
+/// The notices that a caller has read.
+#[derive(Default)]
+pub(crate) struct NoticesRead<'a> {
+    pub notice_ids: &'a [u64],
+    /// It was shown their covert differences too.
+    pub reads_covert: bool,
+}
+
+/// Adds a message, or marks notices as read, or both.
 pub(crate) fn message(
     step: &mut Context<'_, '_>,
     id: AlertId,
     message: Option<&[u8]>,
     answers: bool,
-    notice_ids: &[u64],
+    NoticesRead { notice_ids, reads_covert }: NoticesRead<'_>,
 ) -> Applied {
     let message = message.map(pb::HitMessage::decode).transpose().map_err(undecodable)?;
     let mut hit = read_stored_hit(step.writer.view(), id)?.ok_or(Rejection::NotFound)?;
@@ -198,7 +206,7 @@ pub(crate) fn message(
     let mut is_covert = false;
     if are_named {
         notice_messages::upgrade(&mut hit.conversation, notices.is_pending);
-        if step.caller.is_some_and(|it| it.role == Role::SearchOpen) {
+        if !reads_covert {
             notice_messages::keep_covert_parts(&mut hit, notice_ids, now_ms);
         }
         let all = hit.conversation.iter_mut().flat_map(|it| &mut it.notice);
@@ -289,7 +297,12 @@ pub(crate) fn store(writer: &mut Writer<'_>, id: AlertId, hit: &pb::Hit) -> Resu
 }
 
 /// With `is_covert`, only callers with the right to covert alerts learn that the hit has changed.
-pub(super) fn store_for(writer: &mut Writer<'_>, id: AlertId, hit: &pb::Hit, is_covert: bool) -> Result<(), ViewError> {
+pub(in crate::state) fn store_for(
+    writer: &mut Writer<'_>,
+    id: AlertId,
+    hit: &pb::Hit,
+    is_covert: bool,
+) -> Result<(), ViewError> {
     writer.meta.revision += 1;
     writer.tell(if is_covert { Change::CovertNotice { id } } else { Change::Hit { id } });
     add_to_catalogue(writer.unhashed(), id, hit)?;

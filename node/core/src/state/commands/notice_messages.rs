@@ -114,7 +114,7 @@ pub(super) fn upgrade(conversation: &mut [pb::HitMessage], mut is_pending: bool)
 }
 
 /// Leaves the conversation as a caller without the right to covert alerts may read it.
-pub(super) fn hide_covert(hit: &mut pb::Hit) {
+pub fn hide_covert(hit: &mut pb::Hit) {
     hit.conversation.retain(|it| !is_covert(it));
     for message in &mut hit.conversation {
         if let Some(notice) = message.notice.as_mut().filter(|it| it.differences != it.open_differences) {

@@ -16,7 +16,7 @@ use crate::{
             hit_notices,
             hit_status::{self, HitStatus},
             hits,
-            notice_messages::{is_notice, is_same_message},
+            notice_messages::{hide_covert, is_notice, is_same_message},
         },
         context::{Applied, Context, check_length, undecodable},
         family::{self, Family},
@@ -227,7 +227,9 @@ pub(super) fn sync(step: &mut Context<'_, '_>, id: AlertId, sync: HitSync) -> Ap
     }
     hits::relist(step, id, &mut hit, is_answered)?;
     if hit != before || stored.as_ref() != Some(&delivery) {
-        hits::store(step.writer, id, &hit)?;
+        let (mut was_open, mut is_open) = (before, hit.clone());
+        [&mut was_open, &mut is_open].into_iter().for_each(hide_covert);
+        hits::store_for(step.writer, id, &hit, was_open == is_open && stored.as_ref() == Some(&delivery))?;
     }
     let open = match (delivery.problem.is_empty(), is_finished) {
         // A message may have been added while the leader was waiting for the source.

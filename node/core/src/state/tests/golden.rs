@@ -161,7 +161,7 @@ fn commands() -> Vec<Command> {
         prepared(&Store::with_decisions()),
         Command::AwaitLoad,
         Command::DoubtHash,
-        Command::AcknowledgeNotices { id, notice_ids: vec![300], message: Some(vec![1, 2]) },
+        Command::AcknowledgeNotices { id, notice_ids: vec![300], message: Some(vec![1, 2]), reads_covert: true },
     ]
 }
 
