@@ -157,20 +157,30 @@ impl Work for Gets {
 /// Serializable gets through etcd's JSON gateway, over HTTP/1.1 with one connection for each concurrent call.
 pub(super) struct GatewayGets {
     clients: HttpClients,
-    url: String,
+    url: reqwest::Url,
     keys: u64,
+}
+
+/// The part of a response that the benchmark checks.
+#[derive(serde::Deserialize)]
+struct Range {
+    count: String,
 }
 
 impl GatewayGets {
     pub async fn work(clients: HttpClients, etcd: &Etcd, keys: u64) -> anyhow::Result<Arc<dyn Work>> {
-        Ok(Arc::new(Self { clients, url: format!("{}/v3/kv/range", etcd.client_url(follower(etcd).await?)), keys }))
+        Ok(Arc::new(Self {
+            clients,
+            url: format!("{}/v3/kv/range", etcd.client_url(follower(etcd).await?)).parse()?,
+            keys,
+        }))
     }
 
     async fn get(&self, caller: usize, number: u64) -> anyhow::Result<()> {
         let key = data_encoding::BASE64.encode(&read_key(number, self.keys));
         let body = format!(r#"{{"key":"{key}","serializable":true}}"#);
-        let response = self.clients.post(caller, &self.url, body).await?;
-        anyhow::ensure!(response["count"] == "1", "a written key is missing: {response}");
+        let Range { count } = self.clients.post(caller, &self.url, body).await?;
+        anyhow::ensure!(count == "1", "a written key is missing");
         Ok(())
     }
 }

@@ -10,6 +10,8 @@ use alert_cluster_config::identity::roles;
 use alert_proto::v1 as pb;
 use anyhow::Context;
 use futures::future::BoxFuture;
+use reqwest::{Url, header};
+use serde::{Deserialize, de::DeserializeOwned};
 
 use super::{
     context::{new_search_id, officer},
@@ -20,10 +22,21 @@ use crate::{
     target::Target,
 };
 
+/// The part of a response that the benchmark checks.
+#[derive(Deserialize)]
+struct Searched {
+    sources: [Source; 1],
+}
+
+#[derive(Deserialize)]
+struct Source {
+    status: String,
+}
+
 /// The same queries again and again, in their order.
 pub struct HttpSearches {
     clients: HttpClients,
-    url: String,
+    url: Url,
     /// As JSON.
     queries: Vec<String>,
 }
@@ -39,7 +52,7 @@ impl HttpSearches {
         let address = node.with_context(|| format!("no node listens at {at}"))?.http_address()?;
         Ok(Self {
             clients: HttpClients::new(target)?,
-            url: format!("https://{address}/v1/search"),
+            url: format!("https://{address}/v1/search").parse()?,
             queries: queries.iter().map(|query| to_json(query.clone())).collect(),
         })
     }
@@ -49,9 +62,9 @@ impl HttpSearches {
         let query = &self.queries[number as usize % self.queries.len()];
         let (id, officer) = (new_search_id(), officer(number));
         let body = format!(r#"{{"context":{{"searchId":"{id}","officerRef":"{officer}",{PURPOSE}}},"query":{query}}}"#);
-        let response = self.clients.post(caller, &self.url, body).await?;
-        let status = response["sources"][0]["status"].as_str().and_then(pb::SourceStatus::from_str_name);
-        anyhow::ensure!(status.is_some_and(is_searched), "not searched: {response}");
+        let Searched { sources: [source] } = self.clients.post(caller, &self.url, body).await?;
+        let status = pb::SourceStatus::from_str_name(&source.status);
+        anyhow::ensure!(status.is_some_and(is_searched), "not searched: {}", source.status);
         Ok(())
     }
 }
@@ -71,15 +84,18 @@ impl HttpClients {
     }
 
     /// Posts JSON over the connection of `caller`, and parses the response.
-    pub async fn post(&self, caller: usize, url: &str, body: String) -> anyhow::Result<serde_json::Value> {
+    pub async fn post<T: DeserializeOwned>(&self, caller: usize, url: &Url, body: String) -> anyhow::Result<T> {
         let client = match self.clients.lock().expect("a caller that panics ends the run").entry(caller) {
             Entry::Occupied(known) => known.get().clone(),
             Entry::Vacant(new) => new
                 .insert(reqwest::Client::builder().no_proxy().tls_backend_preconfigured(self.tls.clone()).build()?)
                 .clone(),
         };
-        let response = client.post(url).header("content-type", "application/json").body(body).send().await?;
-        Ok(serde_json::from_slice(&response.bytes().await?)?)
+        let json = header::HeaderValue::from_static("application/json");
+        let response = client.post(url.clone()).header(header::CONTENT_TYPE, json).body(body).send().await?;
+        let bytes = response.bytes().await?;
+        serde_json::from_slice(&bytes)
+            .with_context(|| format!("unexpected response: {}", String::from_utf8_lossy(&bytes)))
     }
 }
 
