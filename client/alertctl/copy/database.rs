@@ -101,10 +101,11 @@ impl Database {
             return Err(unusable(path, "is a database, but not one of `alertctl copy`; give another file"));
         }
         // Deleted alerts are overwritten, and no temporary file holds any. Each row is padded with one page, so larger
-        // pages would take more disk, and smaller ones more system calls.
+        // pages would take more disk, and smaller ones more system calls. The cache holds a first copy's transaction,
+        // because SQLite reads and writes its journal again if pages spill.
         connection.execute_batch(
             "PRAGMA page_size = 1024; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA secure_delete = ON;
-             PRAGMA temp_store = MEMORY; PRAGMA wal_autocheckpoint = 0",
+             PRAGMA temp_store = MEMORY; PRAGMA wal_autocheckpoint = 0; PRAGMA cache_size = -16384",
         )?;
         let page_bytes = connection.query_row("PRAGMA page_size", [], |row| row.get(0))?;
         let mut database = Self {
