@@ -1,7 +1,7 @@
 //! The task that writes and syncs the queued records.
 
 use std::{
-    collections::{HashMap, VecDeque},
+    collections::VecDeque,
     io,
     path::{Path, PathBuf},
     sync::Arc,
@@ -51,7 +51,7 @@ struct Frames {
 #[derive(Default)]
 pub struct Attempts {
     /// Never iterated, so its random order cannot affect a simulation.
-    counts: HashMap<AlertId, u32>,
+    counts: foldhash::HashMap<AlertId, u32>,
     order: VecDeque<AlertId>,
 }
 
