@@ -37,6 +37,8 @@ async fn a_restore_to_an_earlier_time_keeps_every_later_decision_limit_and_hit()
 
     sync(&["Abernault", "Birchenall"]);
     run("policy", &format!("site max-age {place} 24h --yes"));
+    let max_age_s = || run("policy", "-o json site list").json()["sites"][0]["maxAgeS"].as_u64().unwrap_or(0);
+    assert_eq!(max_age_s(), 24 * 3600);
     site.shipped().await;
     let before = now().to_string();
     site.shipped().await;
@@ -64,7 +66,7 @@ async fn a_restore_to_an_earlier_time_keeps_every_later_decision_limit_and_hit()
     assert!(ask("Imberlow", 1).data.contains("UK-LIST"), "the source is a gap");
     assert!(reported.as_array().unwrap().len() == 1 && hits() == reported, "{reported}");
     assert!(limit.contains('5') && run("policy", "rules limit").data == limit, "{limit}");
-    assert!(!run("policy", "site list").data.contains("24"));
+    assert_eq!(max_age_s(), 0);
     sync(&later_list);
     assert!(finds("Imberlow", 1) && !finds("Pargetter", 2));
 }
