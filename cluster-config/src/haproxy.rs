@@ -16,7 +16,8 @@ defaults
     http-check disable-on-404
     # A node that does not respond loses its connections within 7 s.
     timeout check 1500ms
-    default-server inter 1s fastinter 500ms fall 3 on-marked-down shutdown-sessions
+    # Names are resolved at a start or reload. A node whose name does not resolve is left out until the next one.
+    default-server init-addr libc,none inter 1s fastinter 500ms fall 3 on-marked-down shutdown-sessions
     # Until a dead node fails its checks, each of its new connections moves to another node.
     retries 3
     option redispatch 1

@@ -33,6 +33,12 @@ impl Plan {
             require(is_host, format!("'{host}' is not a host name or an IP address"))?;
         }
         require_distinct("host", hosts)?;
+        // HAProxy does not start if the name of a check's own address does not resolve.
+        let is_address = |host: &String| host.parse::<IpAddr>().is_ok();
+        require(
+            self.sites.load_balancer.is_none() || nodes.clone().flat_map(|it| &it.ops_host).all(is_address),
+            "with a load_balancer, each ops_host must be an IP address",
+        )?;
         require(self.sites.country != "UK", "country: the code of the United Kingdom is GB")?;
         let names = nodes.map(|it| &*it.name).chain(callers.clone().map(|it| &*it.name));
         require_distinct("name", names.chain(["token"]).map(String::from))?;

@@ -519,6 +519,20 @@ fn the_load_balancers_file_has_every_node_but_a_replica_at_a_site_of_its_own() {
 }
 
 #[test]
+fn the_load_balancers_file_needs_no_name_to_resolve() {
+    let workspace = Workspace::new();
+    workspace.generate("# load_balancer", "load_balancer").unwrap();
+    HOLDERS.split(", ").for_each(|name| workspace.sign(name, "issuing-ca"));
+    workspace.generate("# load_balancer", "load_balancer").unwrap();
+    assert!(workspace.read("out/haproxy.cfg").contains("default-server init-addr libc,none"));
+    let named = r#"host = "alerts2.example", ops_host = "ops2.example""#;
+    let text = workspace.read("sites.toml").replace(r#"host = "alerts2.example""#, named);
+    fs::write(workspace.path("sites.toml"), text).unwrap();
+    let error = sites::generate(&workspace.path("sites.toml"), &workspace.path("out")).unwrap_err();
+    assert!(error.to_string().contains("each ops_host must be an IP address"), "{error}");
+}
+
+#[test]
 fn the_shipped_load_balancer_file_is_that_of_a_development_cluster() {
     let (workspace, sites) = (Workspace::new(), ["lon", "man", "edi"].map(String::from));
     DevCluster { http: true, ..DevCluster::on_loopback(&workspace.path("dev"), 3, &sites, 7100) }.write().unwrap();

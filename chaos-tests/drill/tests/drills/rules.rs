@@ -54,7 +54,7 @@ fn check_dashboard(recording: &Recording) {
     let mut queries = Vec::new();
     for panel in dashboard["panels"].as_array().unwrap() {
         for target in panel["targets"].as_array().into_iter().flatten() {
-            let query = target["expr"].as_str().unwrap().replace("$__rate_interval", "1m");
+            let query = target["expr"].as_str().unwrap().replace("$__rate_interval", "2m");
             queries.push((panel["title"].as_str().unwrap(), format!("max by (member_site) ({query})")));
         }
     }

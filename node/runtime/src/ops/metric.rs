@@ -266,6 +266,16 @@ mod tests {
         }
     }
 
+    /// Grafana's `$__rate_interval` is at least four times a query's `interval`, and a rate needs two samples.
+    #[test]
+    fn each_rate_of_the_dashboard_spans_two_scrapes_a_minute_apart() {
+        let text = fs::read_to_string("../../cluster-config/deploy/grafana-dashboard.json").unwrap();
+        for query in text.lines().filter(|it| it.contains("rate(")) {
+            assert!(!query.contains("[1m]") && !query.contains("s])"), "{query}");
+            assert!(!query.contains("$__rate_interval") || query.contains(r#""interval": "30s""#), "{query}");
+        }
+    }
+
     fn reference() -> String {
         let mut rows = Vec::from_iter(super::ALL.iter().map(|(name, kind, meaning)| {
             let is_summary = *kind == "histogram" && !name.ends_with(crate::ops::server::HISTOGRAM_SUFFIX);
