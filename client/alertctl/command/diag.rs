@@ -1,4 +1,4 @@
-//! `alertctl diag`: packs the status, configuration and metrics of every node for support.
+//! `alertctl diag`: packs the status, configuration, metrics, events and log of every node for support.
 //!
 //! It uses only calls that are open to operators, so the archive cannot contain alerts or audit records.
 
@@ -60,8 +60,8 @@ pub async fn run(app: &App, Diag { to }: Diag) -> Result<Exit, Failure> {
         addresses.extend(app.config.cluster.seeds.iter().cloned());
     }
     let responses = join_all(addresses.iter().map(|address| query(client.at_node(address)))).await;
-    for (address, (status, diagnostics)) in addresses.iter().zip(responses) {
-        bundle.add_node(address, status, diagnostics);
+    for (address, responses) in addresses.iter().zip(responses) {
+        bundle.add_node(address, responses);
     }
     let about = format!(
         "alertctl {}\ncollected at {}\nseeds: {}\n",
@@ -80,18 +80,22 @@ pub async fn run(app: &App, Diag { to }: Diag) -> Result<Exit, Failure> {
     Ok(if bundle.problems.is_empty() { Exit::Ok } else { Exit::Partial })
 }
 
-async fn query(node: AlertClient) -> (Result<pb::StatusResponse, Error>, Result<pb::DiagnosticsResponse, Error>) {
+struct Responses {
+    status: Result<pb::StatusResponse, Error>,
+    diagnostics: Result<pb::DiagnosticsResponse, Error>,
+    events: Result<pb::Observation, Error>,
+}
+
+async fn query(node: AlertClient) -> Responses {
+    let all = pb::ObservationRequest { context: None, events_max: u32::MAX, with_brief_events: true };
     let admin = node.admin();
-    tokio::join!(admin.status(), node.diagnostics(pb::DiagnosticsRequest::default()))
+    let (status, diagnostics, events) =
+        tokio::join!(admin.status(), node.diagnostics(pb::DiagnosticsRequest::default()), admin.observation(all));
+    Responses { status, diagnostics, events }
 }
 
 impl Bundle {
-    fn add_node(
-        &mut self,
-        address: &str,
-        status: Result<pb::StatusResponse, Error>,
-        diagnostics: Result<pb::DiagnosticsResponse, Error>,
-    ) {
+    fn add_node(&mut self, address: &str, Responses { status, diagnostics, events }: Responses) {
         let folder = address.replace(|letter: char| !letter.is_ascii_alphanumeric() && !".-".contains(letter), "_");
         let mut add = |name: &str, content| drop(self.files.insert(format!("nodes/{folder}/{name}"), content));
         match status {
@@ -105,8 +109,13 @@ impl Bundle {
                 add("health.txt", node.health);
                 add("metrics.txt", node.metrics);
                 add("machine.txt", node.machine);
+                add("log.txt", node.log);
             }
             Err(error) => self.problems.push(format!("diagnostics of {address}: {error}")),
+        }
+        match events {
+            Ok(events) => add("events.json", json::to_string_pretty(&pb::Observation { answer: None, ..events })),
+            Err(error) => self.problems.push(format!("events of {address}: {error}")),
         }
     }
 

@@ -18,7 +18,7 @@ use crate::{
 /// Arguments of `cluster events`.
 #[derive(Args)]
 pub struct Events {
-    /// How many of the newest events to show. Each node keeps 1,000, since its start.
+    /// How many of the newest events to show. Each node keeps 1,000.
     #[arg(long, default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..))]
     limit: u32,
     /// Also show the brief events: warnings, and the failures of any start or failover, that ended within 5 seconds.

@@ -25,6 +25,7 @@ pub fn collect(config: &NodeConfig, health: &Health, metrics: String) -> pb::Dia
         health: alert_runtime::ops::check_lines(&health.ready().1),
         metrics,
         machine: format!("# processors\n{processors}\n\n{}", MACHINE_FILES.map(section).concat()),
+        log: alert_runtime::ops::recent_log(),
         answer: None,
     }
 }

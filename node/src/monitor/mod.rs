@@ -9,6 +9,7 @@ mod machine;
 mod members;
 mod node;
 pub(crate) mod quotas;
+mod saved_events;
 mod set_aside;
 mod sources;
 mod speed;
@@ -52,6 +53,7 @@ pub(crate) async fn start(admin: &Admin, audit: &AuditLog, directories: Disks, s
     detector("disk space").repeat(node, space);
     health.job("expiries").repeat(node, expiries::Expiries::new(settings.transport.clone()));
     if let Some(transport) = settings.transport {
+        saved_events::start(node).await;
         let mut revocations = trust::Enforcer(transport.clone());
         revocations.round(admin).await;
         detector("revocations").repeat(admin, revocations);

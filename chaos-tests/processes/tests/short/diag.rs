@@ -50,15 +50,29 @@ async fn diag_packs_every_reachable_node_and_no_personal_data() {
         ("health.txt", "quorum"),
         ("metrics.txt", "alertstore_applied_index"),
         ("machine.txt", "MemTotal"),
+        ("events.json", "is the leader in term"),
+        ("log.txt", "alert_node::events"),
     ] {
         assert_eq!(files.iter().filter(|(path, text)| path.ends_with(name) && text.contains(content)).count(), 2);
     }
     let token_key = fs::read_to_string(cluster.node(1).unwrap().config().unwrap().tls.token_key.unwrap()).unwrap();
     let all = files.into_values().collect::<String>().to_lowercase();
     assert!(!all.contains("named person"), "identity rules are left out");
+    let logged = fs::read_to_string(cluster.node(1).unwrap().log_path()).unwrap();
+    assert!(logged.contains(" security: ") && !all.contains(" security: ") && !all.contains("caller="), "{logged}");
     for secret in [reference, &created.alert_id, "officer-in-person", token_key.trim(), "PRIVATE KEY", "\"token\""] {
         assert!(!all.contains(&secret.to_lowercase()), "{secret}");
     }
+
+    // The events of a stop are saved too.
+    node.terminate(crate::stage::LIMIT).await.unwrap();
+    node.start().unwrap();
+    node.wait_live().await.unwrap();
+    cluster.wait_leader().await.unwrap();
+    desk.done("operator", Form::Table, &["diag", "--deadline", "30s"]);
+    let folder = node.client_address().unwrap().replace(':', "_");
+    let events = unpack(&desk).remove(&format!("nodes/{folder}/events.json")).unwrap();
+    assert!(events.matches("\"starting\"").count() == 2 && events.contains("stopping"), "{events}");
 
     // Without a quorum, the survivor is still described. Other roles get nothing from it.
     cluster.node(2).unwrap().kill().unwrap();

@@ -79,6 +79,8 @@ pub const DIFFERENCES_LEVEL: u32 = 6;
 pub const FINDINGS_LEVEL: u32 = 6;
 /// The feature version that introduced lists under watch.
 pub const LIST_WATCH_LEVEL: u32 = 6;
+/// A node saves its events in a file.
+pub const SAVED_EVENTS_LEVEL: u32 = 6;
 
 // No match here has a wildcard, so that a new command does not compile until it has a feature version.
 #[deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]

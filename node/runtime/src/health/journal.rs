@@ -10,6 +10,7 @@ use alert_core::{
     pb::{self, NodeEventKind},
 };
 use alert_proto::NodeNames;
+use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 use tracing::Level;
 
@@ -30,15 +31,56 @@ pub(super) type Subject = (Condition, u64);
 pub(super) struct Journal {
     pub names: NodeNames,
     events: VecDeque<Kept>,
-    /// The start, or the time of the last event that was dropped.
-    complete_since: Instant,
+    /// The first start, or the time of the last event that was dropped.
+    complete_since: Time,
+    /// Rises with each event.
+    count: u64,
     reported: BTreeMap<Subject, Reported>,
     readiness: Option<Readiness>,
 }
 
+/// The time of an event. This process's times follow the wall clock's jumps, so that those reorder nothing.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Time {
+    BeforeStart { wall_ms: u64 },
+    Since(Instant),
+}
+
+impl Time {
+    fn now() -> Self {
+        Self::Since(Instant::now())
+    }
+
+    /// `now` is one moment on both clocks.
+    fn wall_ms(self, (now, now_ms): (Instant, u64)) -> u64 {
+        match self {
+            Self::BeforeStart { wall_ms } => wall_ms,
+            Self::Since(at) => Duration::from_millis(now_ms).saturating_sub(now - at).as_millis() as u64,
+        }
+    }
+}
+
+/// The events as a file keeps them over a restart. Feature version 6.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct SavedEvents {
+    complete_since_ms: u64,
+    /// Oldest first.
+    events: Vec<SavedEvent>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+struct SavedEvent {
+    at_ms: u64,
+    kind: i32,
+    summary: String,
+    cause: String,
+    check: String,
+    is_brief: bool,
+}
+
 #[derive(Debug)]
 struct Kept {
-    at: Instant,
+    at: Time,
     event: pb::NodeEvent,
     subject: Option<Subject>,
     is_brief: bool,
@@ -57,7 +99,7 @@ struct Reported {
 impl Default for Journal {
     fn default() -> Self {
         let (names, events, reported) = Default::default();
-        Self { names, events, complete_since: Instant::now(), reported, readiness: None }
+        Self { names, events, complete_since: Time::now(), count: 0, reported, readiness: None }
     }
 }
 
@@ -76,11 +118,41 @@ impl Journal {
             Level::WARN => tracing::warn!(target: TARGET, parent: None, event, "{line}"),
             _ => tracing::info!(target: TARGET, parent: None, event, "{line}"),
         }
-        if let Some(dropped) = (self.events.len() == EVENTS_MAX).then(|| self.events.pop_front()).flatten() {
-            self.complete_since = dropped.at;
-        }
+        self.trim(EVENTS_MAX - 1);
+        self.count += 1;
         let event = pb::NodeEvent { time: None, kind: kind.into(), summary, cause, check: String::new() };
-        self.events.push_back_mut(Kept { at: Instant::now(), event, subject: None, is_brief: false })
+        self.events.push_back_mut(Kept { at: Time::now(), event, subject: None, is_brief: false })
+    }
+
+    fn trim(&mut self, length: usize) {
+        let excess = self.events.len().saturating_sub(length);
+        self.complete_since = self.events.drain(..excess).next_back().map_or(self.complete_since, |it| it.at);
+    }
+
+    /// The count of this process's events, and all events. `None` if that count is still `saved_count`.
+    pub fn save(&self, now_ms: u64, saved_count: u64) -> Option<(u64, SavedEvents)> {
+        let now = (Instant::now(), now_ms);
+        let save = |it: &Kept| {
+            let pb::NodeEvent { kind, summary, cause, check, .. } = it.event.clone();
+            SavedEvent { at_ms: it.at.wall_ms(now), kind, summary, cause, check, is_brief: it.is_brief }
+        };
+        (self.count != saved_count).then(|| {
+            let events = self.events.iter().map(save).collect();
+            (self.count, SavedEvents { complete_since_ms: self.complete_since.wall_ms(now), events })
+        })
+    }
+
+    /// Puts the events of earlier processes before this one's.
+    pub fn load(&mut self, saved: SavedEvents) {
+        if self.events.len() == EVENTS_MAX {
+            return;
+        }
+        for SavedEvent { at_ms, kind, summary, cause, check, is_brief } in saved.events.into_iter().rev() {
+            let event = pb::NodeEvent { time: None, kind, summary, cause, check };
+            self.events.push_front(Kept { at: Time::BeforeStart { wall_ms: at_ms }, event, subject: None, is_brief });
+        }
+        self.complete_since = Time::BeforeStart { wall_ms: saved.complete_since_ms };
+        self.trim(EVENTS_MAX);
     }
 
     fn keep_condition(&mut self, subject: Subject, level: Level, summary: &str, cause: &str) -> &mut Kept {
@@ -119,7 +191,7 @@ impl Journal {
         while let Some(subject) = self.reported.keys().copied().find(|it| is_raised(it) != Some(true)) {
             let Reported { since, check, may_be_brief, causes } = self.reported.remove(&subject)?;
             let is_brief = may_be_brief && since.elapsed() < BRIEF;
-            let own = self.events.iter_mut().rev().take_while(|it| it.at >= since);
+            let own = self.events.iter_mut().rev().take_while(|it| it.at >= Time::Since(since));
             own.filter(|it| it.subject == Some(subject)).take(causes.len()).for_each(|it| it.is_brief = is_brief);
             // Several conditions may share a check.
             let others = self.reported.keys().any(|other| check_name(*other) == check_name(subject));
@@ -159,8 +231,7 @@ impl Journal {
     /// The newest events, with their times counted back from `now_ms`.
     pub fn observation(&self, now_ms: u64, asked: &pb::ObservationRequest) -> pb::Observation {
         let now = Instant::now();
-        let time =
-            |at: Instant| Some(from_ms(Duration::from_millis(now_ms).saturating_sub(now - at).as_millis() as u64));
+        let time = |at: Time| Some(from_ms(at.wall_ms((now, now_ms))));
         let is_wanted = |it: &&Kept| asked.with_brief_events || !it.is_brief;
         let mut wanted = self.events.iter().rev().filter(is_wanted);
         let newest = wanted.by_ref().take(asked.events_max as usize);
@@ -168,7 +239,13 @@ impl Journal {
         events.reverse();
         let since = wanted.next().map_or(self.complete_since, |omitted| omitted.at);
         let brief_events = self.events.iter().filter(|it| it.at >= since && !is_wanted(it)).count() as u32;
-        pb::Observation { now: time(now), events, events_since: time(since), brief_events, ..Default::default() }
+        pb::Observation {
+            now: time(Time::Since(now)),
+            events,
+            events_since: time(since),
+            brief_events,
+            ..Default::default()
+        }
     }
 }
 

@@ -12,6 +12,7 @@ mod table;
 #[cfg(test)]
 mod tests;
 
+pub use journal::SavedEvents;
 pub use registry::{Health, Readiness, check_lines};
 pub use supervisor::{Duty, Phase, Round};
 pub use table::{Condition, Effect};

@@ -20,7 +20,7 @@ use tokio::{sync::watch, time::Instant};
 
 use super::{
     Condition, Effect,
-    journal::{Journal, Subject, check_name},
+    journal::{Journal, SavedEvents, Subject, check_name},
     supervisor::Supervisor,
 };
 
@@ -240,6 +240,16 @@ impl Health {
     /// Logs and keeps an event that is no condition. "node 7" in its texts becomes that member's name.
     pub fn record(&self, kind: pb::NodeEventKind, summary: &str, cause: &str) {
         self.0.journal.lock().record(kind, summary, cause);
+    }
+
+    /// The count of this process's events, and all events for a file. `None` if that count is still `saved_count`.
+    pub fn save_events(&self, now_ms: u64, saved_count: u64) -> Option<(u64, SavedEvents)> {
+        self.0.journal.lock().save(now_ms, saved_count)
+    }
+
+    /// Adds the events of earlier processes.
+    pub fn load_events(&self, saved: SavedEvents) {
+        self.0.journal.lock().load(saved);
     }
 
     /// The warnings and the newest events.

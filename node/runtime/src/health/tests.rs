@@ -96,3 +96,27 @@ async fn a_shutdown_gives_a_last_round_and_waits_no_longer_than_the_grace_period
     health.stop_tasks(Phase::Shipping).await;
     assert_eq!((began.elapsed(), rounds.load(Relaxed)), (5 * SECOND, 2));
 }
+
+#[tokio::test(start_paused = true)]
+async fn saved_events_come_first_with_their_own_times_and_make_room_for_new_ones() {
+    use alert_core::{alert::time::from_ms, pb};
+    let asked = pb::ObservationRequest { events_max: 2000, ..Default::default() };
+    let record = |health: &Health, summary: &str| health.record(pb::NodeEventKind::Leader, summary, "");
+    let (before, after) = (Health::default(), Health::default());
+    record(&before, "first");
+    tokio::time::advance(std::time::Duration::from_secs(1)).await;
+    record(&before, "second");
+    let (count, saved) = before.save_events(5_000, 0).unwrap();
+    assert!(before.save_events(6_000, count).is_none());
+
+    record(&after, "third");
+    after.load_events(saved);
+    let seen = after.observation(9_000, &asked);
+    let events = Vec::from_iter(seen.events.iter().map(|it| (&*it.summary, it.time.unwrap())));
+    assert_eq!(events, [("first", 4_000), ("second", 5_000), ("third", 9_000)].map(|(it, ms)| (it, from_ms(ms))));
+    assert_eq!(seen.events_since, Some(from_ms(4_000)));
+
+    (0..999).for_each(|_| record(&after, "later"));
+    let seen = after.observation(9_000, &asked);
+    assert_eq!((seen.events.len(), &*seen.events[0].summary, seen.events_since), (1000, "third", Some(from_ms(5_000))));
+}

@@ -9,8 +9,9 @@ use tracing_subscriber::{
 };
 
 use super::{
+    recent_log::LogWriter,
     repeats::{self, Repeats},
-    stderr::{self, QueuedStderr},
+    stderr,
 };
 
 /// How often suppressed and dropped lines are looked for.
@@ -49,7 +50,7 @@ pub fn init_logging(format: LogFormat, filter: &str) -> Result<(), String> {
     let (filter_layer, handle) = reload::Layer::new(log_filter(filter)?);
     FILTER.get_or_init(|| (handle, Mutex::new(filter.into())));
     let registry = tracing_subscriber::registry().with(filter_layer).with(Repeats);
-    let layer = fmt::layer().with_writer(|| QueuedStderr);
+    let layer = fmt::layer().with_writer(LogWriter { keeps_line: false });
     match format {
         LogFormat::Text => registry.with(layer.with_ansi(false)).try_init(),
         LogFormat::Json => registry.with(layer.json().flatten_event(true)).try_init(),

@@ -7,6 +7,7 @@ mod logging;
 pub mod metric;
 #[cfg(feature = "https")]
 pub mod otlp;
+mod recent_log;
 mod repeats;
 pub mod resources;
 mod server;
@@ -16,6 +17,7 @@ pub mod systemd;
 pub mod trace;
 
 pub use logging::{change_log_filter, finish_logging, init_logging, log_filter};
+pub use recent_log::recent_log;
 pub use server::{OpsServer, install_recorder};
 
 pub use crate::health::{Health, check_lines};
