@@ -63,6 +63,9 @@ enum Verb {
     /// Create a new single-node cluster from a backup, after all nodes are lost. The node needs empty directories. It
     /// may have an old node's configuration.
     Restore(command::restore::Restore),
+    /// Test a restore: restore the newest backup and log of a store, check the result, report the time, and delete it.
+    /// It needs no configuration, and runs on any machine.
+    Rehearse(command::rehearse::Rehearse),
 }
 
 /// Makes glibc return RocksDB's large buffers to the kernel. By default it raises this threshold at the first `free`,
@@ -100,33 +103,7 @@ fn main() {
     } else {
         signals::unblock();
     }
-    let Some(path) =
-        arguments.config.or_else(|| command::serve::environment().has_settings().then(|| "/dev/null".into()))
-    else {
-        // A required argument cannot also be one that may stand after the verb.
-        Arguments::command()
-            .error(ErrorKind::MissingRequiredArgument, "the argument '--config <CONFIG>' is missing")
-            .exit()
-    };
-    let config =
-        arguments.options.check_mounts().and_then(|()| command::serve::load(&path).map_err(|it| it.to_string()));
-    let ended = match (config, arguments.verb) {
-        (Err(error), _) => Err(error),
-        (Ok(config), _) if arguments.check => {
-            let checked = command::serve::check(&config, &arguments.options);
-            checked.map(|()| Some(format!("{}: the configuration is valid", path.display())))
-        }
-        (Ok(config), Some(Verb::Init)) => command::init::init(&config).map(Some),
-        (Ok(config), Some(Verb::Recover { yes, overrides })) => {
-            command::recover::recover(&config, yes, &overrides).map(Some)
-        }
-        (Ok(config), Some(Verb::Backup { to, erasures_only })) => {
-            command::backup::back_up(&config, &to, erasures_only).map(Some)
-        }
-        (Ok(config), Some(Verb::Restore(restore))) => restore.run(&config).map(Some),
-        (Ok(config), None) => command::serve::run(config, &path, &arguments.options).map(|()| None),
-    };
-    let code = match ended {
+    let code = match run(arguments) {
         Ok(said) => {
             said.iter().for_each(|sentence| println!("{sentence}"));
             finish_logging(None);
@@ -144,5 +121,33 @@ fn main() {
     )]
     unsafe {
         libc::_exit(code)
+    }
+}
+
+/// Returns the text to print.
+fn run(arguments: Arguments) -> Result<Option<String>, String> {
+    let load = || {
+        let from_variables = || command::serve::environment().has_settings().then(|| "/dev/null".into());
+        let Some(path) = arguments.config.clone().or_else(from_variables) else {
+            // A required argument cannot also be one that may stand after the verb.
+            Arguments::command()
+                .error(ErrorKind::MissingRequiredArgument, "the argument '--config <CONFIG>' is missing")
+                .exit()
+        };
+        arguments.options.check_mounts()?;
+        command::serve::load(&path).map(|config| (config, path)).map_err(|it| it.to_string())
+    };
+    match &arguments.verb {
+        _ if arguments.check => {
+            let (config, path) = load()?;
+            command::serve::check(&config, &arguments.options)?;
+            Ok(Some(format!("{}: the configuration is valid", path.display())))
+        }
+        Some(Verb::Init) => command::init::init(&load()?.0).map(Some),
+        Some(Verb::Recover { yes, overrides }) => command::recover::recover(&load()?.0, *yes, overrides).map(Some),
+        Some(Verb::Backup { to, erasures_only }) => command::backup::back_up(&load()?.0, to, *erasures_only).map(Some),
+        Some(Verb::Restore(restore)) => restore.run(&load()?.0).map(Some),
+        Some(Verb::Rehearse(rehearse)) => rehearse.run().map(Some),
+        None => load().and_then(|(config, path)| command::serve::run(config, &path, &arguments.options)).map(|()| None),
     }
 }

@@ -113,6 +113,14 @@ impl Files {
     }
 }
 
+/// The keys in a token key file. There is at least one, and the first one signs.
+///
+/// # Errors
+/// The file is unreadable, not private, or has no keys.
+pub fn read_token_keys(path: &Path) -> Result<Vec<[u8; 32]>, TlsError> {
+    Files::default().secrets(Named::given(path, "token_key"))
+}
+
 fn sections(bytes: &[u8]) -> Result<Contents, rustls_pki_types::pem::Error> {
     let certificates = CertificateDer::pem_slice_iter(bytes).collect::<Result<_, _>>()?;
     Ok((certificates, CertificateRevocationListDer::pem_slice_iter(bytes).collect::<Result<_, _>>()?))

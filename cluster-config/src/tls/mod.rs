@@ -25,6 +25,7 @@ use std::{path::PathBuf, sync::Arc};
 
 pub use ca::CaStatus;
 pub use client::{ClientPem, ClientTls};
+pub use files::read_token_keys;
 pub use node::{NodeTls, NodeTlsSet};
 use rustls::{AlertDescription, CertificateError, OtherError, crypto::CryptoProvider};
 use rustls_pki_types::{CertificateDer, ServerName};

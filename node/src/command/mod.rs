@@ -12,6 +12,8 @@ mod record;
 #[cfg(feature = "rocksdb")]
 pub mod recover;
 #[cfg(feature = "rocksdb")]
+pub mod rehearse;
+#[cfg(feature = "rocksdb")]
 pub mod restore;
 #[cfg(feature = "rocksdb")]
 pub mod serve;

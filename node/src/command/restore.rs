@@ -14,7 +14,7 @@ use alert_runtime::{
 };
 use alert_storage::{
     backup,
-    backup::{BackupError, Replay, RestoreOptions, derived_id},
+    backup::{BackupError, Replay, RestoreOptions, Restored, derived_id},
     data_directory::check_free,
 };
 use anyhow::ensure;
@@ -28,7 +28,8 @@ use crate::{
     server::{audit_options, data_directories, raft_options, rocks_engines},
 };
 
-const DRILL_ADVICE: &str = "To test a backup beside a running cluster, pass --drill.";
+const DRILL_ADVICE: &str =
+    "To test a backup, run 'alertd rehearse'. For a copy beside a running cluster, pass --drill.";
 
 /// The arguments of `restore`.
 #[derive(Default, clap::Args)]
@@ -67,13 +68,10 @@ impl Restore {
             let audit_lock = File::open(&config.storage.audit_directory).ok();
             let (selection, members) = self.check(config, audit_lock.as_ref()).await?;
             let mut options = RestoreOptions {
-                directories: data_directories(config),
-                audit_directory: audit_options(config).directory,
-                node: raft_options(config).node,
                 from: self.from.clone(),
                 erasures: self.erasures.clone(),
-                replay: Replay::default(),
                 is_drill: self.drill,
+                ..options_of(config)
             };
             if let Some((highest, _)) = members.last().filter(|_| members.iter().any(|(id, _)| *id == config.node.id)) {
                 options.directories.node_id = derived_id(config.node.id, *highest);
@@ -163,17 +161,39 @@ impl Restore {
     }
 }
 
-async fn restore(config: &NodeConfig, mut options: RestoreOptions, is_temporary: bool) -> anyhow::Result<String> {
+/// For the node of `config`, and no backup yet.
+pub(super) fn options_of(config: &NodeConfig) -> RestoreOptions {
+    RestoreOptions {
+        directories: data_directories(config),
+        audit_directory: audit_options(config).directory,
+        node: raft_options(config).node,
+        from: PathBuf::new(),
+        erasures: Vec::new(),
+        replay: Replay::default(),
+        is_drill: false,
+    }
+}
+
+/// Also returns the report on the later log. `options` gets an unused node id if it needs one.
+pub(super) async fn restore_node(
+    config: &NodeConfig,
+    options: &mut RestoreOptions,
+    is_temporary: bool,
+) -> Result<(Restored, String), BackupError> {
     let (host, engines) = (Host::real(), rocks_engines(config));
-    let (restored, report) = loop {
-        match backup::restore_as(&host, &engines, &options, Default::default(), is_temporary).await {
+    loop {
+        match backup::restore_as(&host, &engines, options, Default::default(), is_temporary).await {
             // Only the decrypted data names the members that were removed.
             Err(BackupError::UsedNode { node_id, highest }) if derived_id(node_id, highest) > highest => {
                 options.directories.node_id = derived_id(node_id, highest);
             }
-            result => break result?,
+            result => return result,
         }
-    };
+    }
+}
+
+async fn restore(config: &NodeConfig, mut options: RestoreOptions, is_temporary: bool) -> anyhow::Result<String> {
+    let (restored, report) = restore_node(config, &mut options, is_temporary).await?;
     let next = if options.is_drill {
         "and call it with 'alertctl --node'. It is a drill, and cannot become the real cluster".into()
     } else {

@@ -20,6 +20,8 @@ use super::selection::{MAY_COME_BACK, Selection, Signatures, Until};
 const STAGING: &str = "alertd-restore.tmp";
 /// The directory beside it for encrypted downloads. It outlives a failed download, so that the next one resumes.
 const CACHE: &str = "alertd-restore.cache";
+/// How often an interrupted restore tries to delete its decrypted files.
+const REMOVALS_MAX: usize = 100;
 
 /// The options of a restore from a store.
 #[derive(Clone, Default, clap::Args)]
@@ -42,6 +44,9 @@ pub struct Options {
     /// directory, if that is on the same file system.
     #[arg(long, value_name = "DIRECTORY", requires = "identity")]
     pub work_directory: Option<PathBuf>,
+    /// A signal deletes the whole work directory.
+    #[arg(skip)]
+    pub is_work_directory_temporary: bool,
 }
 
 /// A decrypted backup. Its files are deleted when this value is dropped.
@@ -88,10 +93,11 @@ impl Stop {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         std::thread::spawn(move || {
             runtime.block_on(self.requested());
-            if let Err(error) = remove(&root) {
+            eprintln!("alertd: the restore was interrupted; run it again");
+            // A rehearsal goes on creating files in `root` meanwhile.
+            if let Err(error) = (1..REMOVALS_MAX).fold(remove(&root), |last, _| last.or_else(|_| remove(&root))) {
                 eprintln!("alertd: delete the decrypted backup by hand: {error}");
             }
-            eprintln!("alertd: the restore was interrupted; run it again");
             // SAFETY: `_exit` has no preconditions.
             unsafe { libc::_exit(1) }
         });
@@ -115,7 +121,8 @@ pub async fn stage(
         staged = download(config, selection, options, has_erasures, erased_may_come_back) => staged?,
         () = stop.requested() => return Err(Error::Unavailable("the restore was interrupted".into())),
     };
-    stop.exit_when_requested(staged.root.clone()).map_err(failed)?;
+    let temporary = options.work_directory.as_ref().filter(|_| options.is_work_directory_temporary);
+    stop.exit_when_requested(temporary.unwrap_or(&staged.root).clone()).map_err(failed)?;
     Ok(staged)
 }
 

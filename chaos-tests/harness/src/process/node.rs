@@ -138,6 +138,11 @@ impl NodeProcess {
         self.lock().program = program.to_path_buf();
     }
 
+    /// Its `alertd`.
+    pub fn program(&self) -> PathBuf {
+        self.lock().program.clone()
+    }
+
     /// Sets a variable of its environment, from the next start on.
     pub fn set_environment(&self, name: &str, value: &str) {
         let mut inner = self.lock();

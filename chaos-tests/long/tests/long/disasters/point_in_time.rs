@@ -62,6 +62,33 @@ async fn a_restore_replays_the_log_across_a_failover_and_warns_until_the_loss_is
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_rehearsal_needs_only_the_store_and_its_key_and_leaves_nothing() {
+    let site = Site::new(1).start_with_store().await;
+    site.put(1).await;
+    site.shipped().await;
+    let [store, key, work, other] = ["store", "key", "work", "other-key"].map(|it| site.path(it));
+    fs::create_dir(&work).unwrap();
+    let rehearse = |key: &str, more: &[&str]| {
+        let arguments = [&["rehearse", "--from", &store, "--identity", key, "--work-directory", &work], more].concat();
+        let ran = Ran::new(&arguments, &Command::new(site.node(1).program()).args(&arguments).output().unwrap());
+        assert_eq!(fs::read_dir(&work).unwrap().count(), 0, "{ran:?}");
+        ran
+    };
+    assert_eq!(rehearse(&key, &[]).shows(&[" 1 alerts", "verified", "NOT CHECKED", " s until"]).code, 0);
+    let token_key = site.node(1).config().unwrap().tls.token_key.unwrap().display().to_string();
+    assert_eq!(rehearse(&key, &["--token-key", &token_key]).shows(&["signatures  checked"]).code, 0);
+
+    fs::copy(&token_key, &other).unwrap();
+    fs::write(&other, "ab".repeat(32)).unwrap();
+    assert_refused(rehearse(&key, &["--token-key", &other]), "not signed");
+    fs::write(&other, alert_backup::generate_identity().0).unwrap();
+    assert_eq!(rehearse(&other, &[]).code, 1);
+    let pieces = alert_harness::audit_log::files(site.path("store/pieces").as_ref(), "age").unwrap();
+    fs::write(pieces.iter().max_by_key(|it| it.metadata().unwrap().len()).unwrap(), "noise").unwrap();
+    assert_eq!(rehearse(&key, &[]).code, 1);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_drill_writes_nothing_and_a_second_history_must_be_chosen() {
     let site = Site::new(1).start_with_store().await;
     let (real, copy, last) = (site.node(1), site.new_node(), site.new_node());
