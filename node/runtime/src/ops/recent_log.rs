@@ -32,10 +32,10 @@ impl MakeWriter<'_> for LogWriter {
         Self { keeps_line: false }
     }
 
-    /// A line within a call names its caller and search.
+    /// A line within a call names its caller and search. A summary of repeats quotes any line in its field `line`.
     fn make_writer_for(&self, line: &Metadata<'_>) -> Self {
-        let names_caller =
-            line.target() == "security" || line.fields().iter().any(|it| matches!(it.name(), "caller" | "remote"));
+        let names_caller = line.target() == "security"
+            || line.fields().iter().any(|it| matches!(it.name(), "caller" | "remote" | "line"));
         Self { keeps_line: *line.level() <= Level::INFO && !names_caller && Span::current().is_none() }
     }
 }
@@ -63,6 +63,25 @@ fn keep(bytes: &mut VecDeque<u8>, line: &[u8]) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn no_line_about_a_caller_is_kept_even_as_a_summary_of_repeats() {
+        use tracing_subscriber::{fmt, layer::SubscriberExt};
+
+        use crate::ops::repeats::{Repeats, summarise};
+
+        let layer = fmt::layer().with_writer(LogWriter { keeps_line: false });
+        tracing::subscriber::with_default(tracing_subscriber::registry().with(Repeats).with(layer), || {
+            tracing::info!("an ordinary line");
+            for _ in 0..10 {
+                tracing::info!(target: "security", system = "secret-desk", "refusal");
+                tracing::warn!(caller = "secret-desk", "too many connections");
+            }
+            summarise(true);
+        });
+        let log = recent_log();
+        assert!(log.contains("an ordinary line") && !log.contains("secret-desk"), "{log}");
+    }
 
     #[test]
     fn the_oldest_lines_go_whole() {
