@@ -45,6 +45,8 @@ pub struct Reading {
     /// Present for partners.
     pub agreement: Option<Arc<pb::Agreement>>,
     pub(super) has_cluster_quota: bool,
+    /// The caller is a store that cannot tell a covert notice from an open one.
+    pub(crate) drops_notices: bool,
     pub rules: Arc<RuleSet>,
     /// See [`Rights::gates`].
     pub gates: Arc<[Gate]>,
@@ -296,6 +298,7 @@ impl Api {
             gates,
             agreement,
             has_cluster_quota,
+            drops_notices: call.context.message.relayed && !call.context.message.keeps_notices,
             rules,
             normaliser,
             now_ms,
@@ -449,7 +452,8 @@ impl Api {
             at_ms: self.host().clock.wall_ms(),
             caller: call.caller().clone(),
             certificate_serial: call.peer.certificate_serial.clone(),
-            context: call.context.message.clone(),
+            // It describes the caller's release, and is no part of the audit format.
+            context: pb::CallContext { keeps_notices: false, ..call.context.message.clone() },
             operation: call.operation.name,
             asked: call.asked_for_audit.as_ref().unwrap_or(&call.asked).clone(),
             disclosed,

@@ -98,7 +98,7 @@ fn is_under_own_agreement(reading: &Reading, hit: &pb::Hit) -> bool {
 
 /// A partner's notices were written under its terms of their time, so it keeps them when it loses covert alerts.
 pub(super) fn reads_covert_notices(reading: &Reading, hit: &pb::Hit) -> bool {
-    reading.viewer.sees_covert() || is_under_own_agreement(reading, hit)
+    !reading.drops_notices && (reading.viewer.sees_covert() || is_under_own_agreement(reading, hit))
 }
 
 impl Api {

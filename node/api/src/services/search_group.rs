@@ -130,7 +130,7 @@ impl Search {
         let (own, others) = (&self.context.message, &other.context.message);
         self.context.purpose() == other.context.purpose()
             && own.agreement_id == others.agreement_id
-            && own.relayed == others.relayed
+            && (own.relayed, own.keeps_notices) == (others.relayed, others.keeps_notices)
             && self.asked.request.read == other.asked.request.read
             && self.accepts_age == other.accepts_age
     }

@@ -60,8 +60,12 @@ async fn it_lapses_with_any_change_of_the_subject_and_with_a_later_confirmation(
     let (world, id, _) = cleared(PASSPORT).await;
     world.clock.0.fetch_add(1, std::sync::atomic::Ordering::Relaxed);
     let traveller = Some(pb::Traveller { mrz: MRZ.into(), ..Default::default() });
-    let later = report(&world, caller(Role::Search, "met"), pb::Hit { traveller, ..confirmed(&id) }).await;
-    assert_eq!(later.traveller.unwrap().name, "ANNA MARIA ERIKSSON");
+    let later = pb::Hit { traveller, ..confirmed(&id) };
+    let unseen = report(&world, caller(Role::Search, "met"), later.clone()).await;
+    assert_eq!(unseen.traveller.unwrap().name, "ANNA MARIA ERIKSSON");
+    assert_eq!(clearance(&world, nca(), PASSPORT).await, None);
+    assert!(clearance(&world, gate(), PASSPORT).await.is_some(), "a lapse would reveal the other authority's hit");
+    report(&world, gate(), later).await;
     assert_eq!(clearance(&world, gate(), PASSPORT).await, None);
 }
 

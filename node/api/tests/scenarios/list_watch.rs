@@ -231,7 +231,11 @@ async fn a_lapsed_clearance_and_a_new_match_by_number_are_told() {
     let mut watcher = Watcher::new(gate(), [pb::KeyedQuery { key: "a".into(), query: Some(query(PASSPORT)) }]);
     watcher.poll(&world).await.unwrap();
     world.clock.0.fetch_add(1, Relaxed);
-    report(&world, caller(Role::Search, "met"), pb::Hit { traveller: hit.traveller, ..confirmed(&id) }).await;
+    let later = pb::Hit { traveller: hit.traveller, ..confirmed(&id) };
+    report(&world, caller(Role::Search, "met"), later.clone()).await;
+    let after_unseen_hit = (watcher.poll(&world).await.unwrap(), searches(&world));
+    assert_eq!(after_unseen_hit, (vec![], 1), "another authority's hit causes neither news nor a search");
+    report(&world, gate(), later).await;
     assert_eq!(watcher.news(&world).await, news(&[("a", AnswerDifference::Unspecified)]));
     world.edit(&id, |it| {
         let documents = &mut identity(it).documents;

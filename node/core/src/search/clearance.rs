@@ -15,7 +15,7 @@ use crate::{
     state::{HitStatus, View, ViewError, hits_with_document, is_cleared, read_hit, read_version},
 };
 
-/// The latest clearance for a document of `query` whose hit passes `is_visible`.
+/// The latest clearance for a document of `query`. Only hits that pass `is_visible` count, so it reveals no other.
 ///
 /// There is none if a later hit has found the subject with that document, or if the subject has changed. Nor is there
 /// one for a match by number, because the document itself may be the reason for the alert.
@@ -38,10 +38,13 @@ pub fn latest<E: From<ViewError>>(
     for id in ids.into_iter().rev() {
         let Some(hit) = read_hit(view, id)? else { continue };
         let Some(document) = hit.traveller.iter().flat_map(|it| &it.documents).find(is_asked) else { continue };
+        if !is_visible(id)? {
+            continue;
+        }
         if !is_cleared(&hit) {
             break;
         }
-        if is_visible(id)? && has_subject_of(view, found, hit.version_seen)? {
+        if has_subject_of(view, found, hit.version_seen)? {
             return Ok(Some(pb::Clearance {
                 document_number: document.number.clone(),
                 officer: HitStatus::read(view, id)?.officer,

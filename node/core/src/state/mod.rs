@@ -65,7 +65,7 @@ pub use commands::{
     hit_status::HitStatus,
     hits::{Hits, count_overdue_hits, hit_subject, hits_with_document, is_cleared, is_overdue, read_hit, scan_hits},
     links::read_links_of,
-    notice_messages::{hide_covert, is_same_message},
+    notice_messages::is_same_message,
     policy::{read_agreement, read_agreements},
     purge::purge_order,
     received::read_received_sources,

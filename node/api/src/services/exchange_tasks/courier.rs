@@ -6,8 +6,9 @@ use alert_core::{
     alert::{Caller, Gate, Passage, Role, RuleSet, rules::lists},
     pb,
     state::{
-        View, ViewError,
+        DIFFERENCES_LEVEL, View, ViewError,
         command::{Command, Proposal},
+        read_command_level,
     },
 };
 use alert_runtime::{
@@ -62,6 +63,8 @@ pub struct Here {
     pub rules: Arc<RuleSet>,
     pub revision: u64,
     pub now_ms: u64,
+    /// False while an earlier feature version is held, whose release would drop `HitMessage.notice` from a command.
+    pub keeps_notices: bool,
 }
 
 #[derive(Clone)]
@@ -87,7 +90,8 @@ impl Courier {
         }
         let rules = self.api.caches().rules(&*handle.view, &handle.meta).map_err(local)?;
         let now_ms = handle.meta.time_ms.max(self.api.host().clock.wall_ms());
-        Ok(Here { view: handle.view, rules, revision: handle.meta.revision, now_ms })
+        let keeps_notices = read_command_level(&*handle.view)? >= DIFFERENCES_LEVEL;
+        Ok(Here { view: handle.view, rules, revision: handle.meta.revision, now_ms, keeps_notices })
     }
 
     /// Runs `work` on a thread that may block.
@@ -124,6 +128,7 @@ impl Courier {
             purpose: self.source.purposes.first().map(|purpose| pb::Code::new(lists::PURPOSE, purpose)),
             agreement_id: self.source.agreement_id.clone(),
             relayed: true,
+            keeps_notices: here.keeps_notices,
             ..Default::default()
         }
     }

@@ -8,9 +8,9 @@ use alert_core::{
     alert::{Viewer, rules::lists, time::field_ms},
     codec, pb,
     state::{
-        DIFFERENCES_LEVEL, HitStatus,
+        HitStatus,
         exchange::{Delivery, HitSync},
-        hide_covert, is_cleared, is_same_message, read_command_level,
+        is_cleared, is_same_message,
     },
 };
 use prost::Message;
@@ -34,12 +34,8 @@ impl Exchange<'_> {
         self.check_reporter(&mut sync.delivery).await?;
         let mut theirs = self.report_or_get(sync).await?;
         let delivery = &mut sync.delivery;
-        // An earlier release would drop `notice` from a command.
-        let keeps_notices = read_command_level(&*self.here.view)? >= DIFFERENCES_LEVEL;
         let storable = |mut hit: pb::Hit| {
-            if !keeps_notices {
-                // Without `notice`, an open desk could read a covert one.
-                hide_covert(&mut hit);
+            if !self.here.keeps_notices {
                 hit.conversation.iter_mut().for_each(|it| it.notice = None);
             }
             hit

@@ -12,7 +12,7 @@ use alert_core::{
     limits::{BATCH_QUERIES_PER_MESSAGE_MAX, QUERY_TEXT_BYTES_MAX},
     pb,
     search::{LabelSource, query::ParsedQuery, sieve::Sieve},
-    state::{Change, FeedEntries, hit_subject, read_hit},
+    state::{Change, FeedEntries, hit_subject},
 };
 use alert_runtime::limits::BATCH_SLICE_QUERIES;
 use parking_lot::Mutex;
@@ -44,7 +44,7 @@ pub struct Changes {
     pub revision: u64,
     /// The alerts that it changed, whether or not the caller sees them.
     pub alerts: BTreeSet<AlertId>,
-    /// The alerts whose hits it changed. A hit can end a clearance.
+    /// The alerts with a changed hit that the caller may read. Such a hit can end a clearance.
     pub alerts_with_hits: BTreeSet<AlertId>,
     /// The positions of the queries that a new version of an alert may answer.
     pub queries: BTreeSet<usize>,
@@ -141,7 +141,7 @@ impl List {
         let mut changes = Changes { revision: reading.handle.meta.revision, ..Changes::default() };
         while let Some((revision, entry)) = feed.next_entry()? {
             if let Change::Hit { id } = entry.change {
-                changes.alerts_with_hits.extend(read_hit(view, id)?.map(|it| hit_subject(&it.alert_id)));
+                changes.alerts_with_hits.extend(api.find_hit(reading, id)?.map(|it| hit_subject(&it.hit.alert_id)));
             }
             if let Change::Alert { id, version, after: label, .. } = entry.change {
                 changes.alerts.insert(id);

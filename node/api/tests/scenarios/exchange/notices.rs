@@ -111,3 +111,21 @@ async fn an_open_desk_learns_only_that_a_live_sources_alert_is_gone_when_it_beco
         states.leader.abort();
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_store_that_drops_the_notice_field_gets_no_covert_notice() {
+    let gb = World::current();
+    let categories = ["locate", "discreet-check"].into_iter().flat_map(|it| code("category", it)).collect();
+    gb.put_agreement(&pb::Agreement { covert: true, categories, ..alert_test_support::requests::agreement("fr") });
+    let id = gb.create(1, "locate");
+    let hit_id = confirm(&gb, partner(), under("fr"), &id).await.id;
+    gb.edit(&id, |it| core(it).category = code("category", "discreet-check"));
+    for (relayed, keeps_notices, expected) in
+        [(false, false, "changed"), (true, true, "changed"), (true, false, "ended")]
+    {
+        let context = under("fr").map(|it| pb::CallContext { relayed, keeps_notices, ..it });
+        let request = pb::GetHitRequest { context, hit_id: hit_id.clone(), read: None };
+        let hit = call(&gb, partner(), request).await.unwrap().hit.unwrap();
+        assert!(matches!(&texts(&[hit.clone()])[..], [it] if it.contains(expected)), "{hit:?}");
+    }
+}
