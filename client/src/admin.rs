@@ -207,7 +207,28 @@ impl Admin {
         self.client.call(pb::DemoteRequest { node_id, context: None }).await
     }
 
-    /// Removes a node from the cluster. Its id can never be reused.
+    /// Says what [`apply_layout`](Self::apply_layout) would change.
+    ///
+    /// # Errors
+    /// [`Error`] if the layout is not valid, or if the call got no response.
+    pub async fn preview_layout(&self, layout: pb::Layout) -> Result<pb::LayoutChanges, Error> {
+        self.client.call(pb::PreviewLayoutRequest { layout: Some(layout), context: None }).await
+    }
+
+    /// Replaces the intended machines, the limits and the policy. The leader then changes the membership by itself.
+    ///
+    /// # Errors
+    /// `ADMIN_REFUSED` if the changes are no longer those of `preview`; another [`Error`] if the call got no response.
+    pub async fn apply_layout(
+        &self,
+        layout: pb::Layout,
+        preview: &pb::LayoutChanges,
+    ) -> Result<pb::LayoutChanges, Error> {
+        let expected_changes = preview.changes.clone();
+        self.client.call(pb::ApplyLayoutRequest { layout: Some(layout), expected_changes, context: None }).await
+    }
+
+    /// Removes a node from the cluster, or a missing machine from its layout. Its id can never be reused.
     ///
     /// # Errors
     /// [`Error`] if the call was rejected or got no response.
@@ -316,6 +337,8 @@ admin_calls! {
     Admin "admin_promote" PromoteRequest with context;
     Admin "admin_remove" RemoveRequest with context;
     Admin "admin_transfer_leader" TransferLeaderRequest with context;
+    Admin "admin_preview_layout" PreviewLayoutRequest with context;
+    Admin "admin_apply_layout" ApplyLayoutRequest with context;
     Admin "admin_set_time" SetTimeRequest with context;
     Admin "admin_trigger_snapshot" TriggerSnapshotRequest with context;
     AdminRead "admin_versions" GetVersionsRequest with context;

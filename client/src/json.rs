@@ -74,6 +74,7 @@ json_messages!(
     SearchRequest,
     SearchResponse,
     SetTimeResponse,
+    LayoutChanges,
     StatusResponse,
     Topology,
     TransferLeaderResponse,

@@ -11,7 +11,11 @@ use std::{
 };
 
 use futures::{StreamExt, stream::FuturesUnordered};
-use tokio::{net::TcpStream, sync::watch, time::timeout};
+use tokio::{
+    net::{TcpSocket, TcpStream},
+    sync::watch,
+    time::timeout,
+};
 
 /// How long a connection waits for the first addresses of a name. It is below the default connection timeouts, so that
 /// the error names the resolver. The lookup continues, and a later attempt uses its result.
@@ -31,23 +35,41 @@ pub async fn connect(address: &str) -> io::Result<TcpStream> {
     connect_with(address, |stream| std::future::ready(Ok(stream))).await
 }
 
+/// [`connect`], with a maximum segment size. The handshake announces it, so it holds in both directions.
+pub async fn connect_with_segments(address: &str, segment_bytes_max: u32) -> io::Result<TcpStream> {
+    let open = |address: SocketAddr| async move {
+        let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
+        socket2::SockRef::from(&socket).set_tcp_mss(segment_bytes_max)?;
+        Ok(Ok(socket.connect(address).await?))
+    };
+    race(SYSTEM.resolve(address).await?, open).await
+}
+
 /// Tries all addresses of host:port side by side, and returns the first connection that completes `handshake`.
 pub async fn connect_with<T, F>(address: &str, handshake: impl Fn(TcpStream) -> F) -> io::Result<T>
 where
     F: Future<Output = io::Result<T>>,
 {
-    race(SYSTEM.resolve(address).await?, handshake).await
+    race_handshakes(SYSTEM.resolve(address).await?, handshake).await
 }
 
-async fn race<T, F>(addresses: Vec<SocketAddr>, handshake: impl Fn(TcpStream) -> F) -> io::Result<T>
+async fn race_handshakes<T, F>(addresses: Vec<SocketAddr>, handshake: impl Fn(TcpStream) -> F) -> io::Result<T>
 where
     F: Future<Output = io::Result<T>>,
 {
-    let (spacing, handshake) = (ATTEMPTS_WITHIN / addresses.len().max(1) as u32, &handshake);
-    let attempt = |address| async move { Ok(handshake(TcpStream::connect(address).await?).await) };
+    let handshake = &handshake;
+    race(addresses, |address| async move { Ok(handshake(TcpStream::connect(address).await?).await) }).await
+}
+
+/// An `attempt` gives the result of its connection around that of its handshake.
+async fn race<T, F>(addresses: Vec<SocketAddr>, attempt: impl Fn(SocketAddr) -> F) -> io::Result<T>
+where
+    F: Future<Output = io::Result<io::Result<T>>>,
+{
+    let spacing = ATTEMPTS_WITHIN / addresses.len().max(1) as u32;
     let (mut waiting, mut attempts, mut failure) = (addresses.into_iter(), FuturesUnordered::new(), None);
     loop {
-        attempts.extend(waiting.next().map(attempt));
+        attempts.extend(waiting.next().map(&attempt));
         match timeout(spacing, attempts.next()).await {
             Ok(Some(Ok(Ok(connection)))) => return Ok(connection),
             // A rejected certificate explains more than a closed port.
@@ -141,8 +163,11 @@ mod tests {
                 peer => Ok(peer),
             }
         };
-        assert_eq!(race(vec![silent, closed, rejecting, working], handshake).await.unwrap(), working);
-        assert_eq!(race(vec![closed, rejecting, closed], handshake).await.unwrap_err().to_string(), "rejected");
+        assert_eq!(race_handshakes(vec![silent, closed, rejecting, working], handshake).await.unwrap(), working);
+        assert_eq!(
+            race_handshakes(vec![closed, rejecting, closed], handshake).await.unwrap_err().to_string(),
+            "rejected"
+        );
     }
 
     #[tokio::test]

@@ -33,6 +33,7 @@ use crate::{
     access::Access,
     assembly::{Assembly, AssemblyError, Blueprint, Extras, read_tables},
     audit::AuditOptions,
+    cluster::settings,
     maintenance, monitor,
     monitor::{home, trust::remember_crls},
     officers::Policy,
@@ -251,6 +252,7 @@ impl Server {
                 transport: Some(transport.clone()),
                 awaits_load: options.await_load == Some(true),
             },
+            configured: config.live_settings(),
             rejoin: rejoin.clone(),
             backups: Some(maintenance::Setup {
                 config: config.clone(),
@@ -319,7 +321,9 @@ impl Server {
             Ok(read) => (read.map(|it| it.fingerprint) != self.policy).then(|| "--officer-policy".into()),
             Err(_) => Some("--officer-policy (invalid; run alertd --check first)".into()),
         };
-        let waiting = Vec::from_iter(self.config.awaiting_restart(config).into_iter().chain(policy)).join(", ");
+        let applied = settings::applied(&self.assembly.node).unwrap_or_default();
+        let waiting = self.config.under(applied.clone()).awaiting_restart(&config.under(applied));
+        let waiting = Vec::from_iter(waiting.into_iter().chain(policy)).join(", ");
         self.health().set(
             Condition::AwaitsRestart,
             (!waiting.is_empty()).then(|| format!("these changes need a restart: {waiting}")),

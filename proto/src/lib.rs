@@ -10,6 +10,7 @@ mod gap;
 mod grade;
 #[cfg(feature = "json")]
 pub mod json;
+mod lease;
 mod node_names;
 mod notes;
 mod older;

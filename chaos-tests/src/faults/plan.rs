@@ -157,7 +157,7 @@ impl Plan {
             disk_loss: DiskLoss::ALL.get(random.random_range(0..3 * DiskLoss::ALL.len())).copied(),
             has_partner: random.random_ratio(1, 5),
             rolls_back: random.random_ratio(1, 5),
-            broken_links: BrokenLinks::ALL.get(random.random_range(0..4 * BrokenLinks::ALL.len())).copied(),
+            broken_links: BrokenLinks::ALL.get(random.random_range(0..2 * BrokenLinks::ALL.len())).copied(),
         }
     }
 }

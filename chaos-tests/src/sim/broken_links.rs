@@ -15,6 +15,7 @@ const SETTLE: Duration = Duration::from_secs(4);
 const STAYS_OUT: Duration = Duration::from_millis(2500);
 /// Heartbeats and pings are smaller, and most entries are larger.
 const PACKET_BYTES_MAX: usize = 700;
+const VPN_BYTES_MAX: usize = 1300;
 
 /// A fault of links.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -23,10 +24,14 @@ pub enum BrokenLinks {
     EachPair,
     /// The leader's large messages are dropped.
     LargeMessages,
+    /// Large packets to the leader are dropped. Small segments pass.
+    LargeMessagesToLeader,
+    /// The link between the leader and one other voter loses a quarter of its packets.
+    Loss,
 }
 
 impl BrokenLinks {
-    pub const ALL: [Self; 2] = [Self::EachPair, Self::LargeMessages];
+    pub const ALL: [Self; 4] = [Self::EachPair, Self::LargeMessages, Self::LargeMessagesToLeader, Self::Loss];
 
     /// The `members` are healthy and under load. At least three of them are `voters`.
     pub(super) fn check(
@@ -39,13 +44,29 @@ impl BrokenLinks {
         world.step_until(SETTLE, |_| false)?;
         let leader = world.observer.leader().ok_or("the healed cluster lost its leader")?;
         let mut check = Check { world, members, findings };
-        if self == Self::LargeMessages {
-            return check.drop_large_messages(leader);
-        }
         let others = Vec::from_iter(voters.iter().copied().filter(|id| *id != leader));
-        [(leader, others[0]), (leader, others[1]), (others[0], others[1])]
-            .into_iter()
-            .try_for_each(|(a, b)| check.cut(a, b))
+        let directory = check.world.directory.clone();
+        match self {
+            Self::EachPair => [(leader, others[0]), (leader, others[1]), (others[0], others[1])]
+                .into_iter()
+                .try_for_each(|(a, b)| check.cut(a, b)),
+            Self::LargeMessages => check.drop_large_messages(leader),
+            Self::LargeMessagesToLeader => {
+                check.expect_transfer(&format!("large packets to leader {leader} are dropped"), &[leader], |is_on| {
+                    members
+                        .iter()
+                        .for_each(|from| directory.limit_packets(*from, leader, is_on.then_some(VPN_BYTES_MAX)));
+                })
+            }
+            Self::Loss => {
+                let ends @ [a, b] = [leader, others[0]];
+                check.expect_transfer(&format!("the link between nodes {a} and {b} loses packets"), &ends, |is_on| {
+                    [(a, b), (b, a)]
+                        .into_iter()
+                        .for_each(|(from, to)| directory.lose_packets(from, to, 25 * u32::from(is_on)));
+                })
+            }
+        }
     }
 }
 
@@ -76,6 +97,17 @@ impl Check<'_> {
             self.members.iter().for_each(|other| self.set_cut(successor, *other, false));
         }
         self.limit_packets(leader, None);
+        self.world.step_until(SETTLE, |_| false).map(drop)
+    }
+
+    /// While `set_fault` has it on, leadership must leave the `unfit` nodes.
+    fn expect_transfer(&mut self, fault: &str, unfit: &[u64], set_fault: impl Fn(bool)) -> Result<(), String> {
+        set_fault(true);
+        let has_left =
+            self.world.step_until(RETURN, |world| world.observer.leader().is_some_and(|id| !unfit.contains(&id)))?;
+        self.expect(has_left, format!("{fault}, and leadership has not left within {RETURN:?}"));
+        self.expect_service(fault)?;
+        set_fault(false);
         self.world.step_until(SETTLE, |_| false).map(drop)
     }
 

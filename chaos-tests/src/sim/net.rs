@@ -74,9 +74,18 @@ impl Directory {
 
     /// Limits the size of the packets from one node to another, on the connections of both.
     pub fn limit_packets(&self, from: u64, to: u64, bytes_max: Option<usize>) {
+        self.change_direction(from, to, |shape| shape.packet_bytes_max = bytes_max);
+    }
+
+    /// Loses packets from one node to another, likewise.
+    pub fn lose_packets(&self, from: u64, to: u64, percent: u32) {
+        self.change_direction(from, to, |shape| shape.loss_percent = percent);
+    }
+
+    fn change_direction(&self, from: u64, to: u64, change: impl Fn(&mut Shape)) {
         let [own, theirs] =
             [(from, to), (to, from)].map(|(a, b)| self.shapes(&node_name(a), b).expect("the run shapes its links"));
-        [&own[0], &theirs[1]].into_iter().for_each(|shape| shape.lock().packet_bytes_max = bytes_max);
+        [&own[0], &theirs[1]].into_iter().for_each(|shape| change(&mut shape.lock()));
     }
 
     /// A new process has a new clock, and shapes hold times.
@@ -202,6 +211,16 @@ impl SimConnector {
 
 impl Connector for SimConnector {
     fn connect(&self, target: PeerTarget) -> BoxFuture<'static, io::Result<Box<dyn Io>>> {
+        self.open_peer(target, None)
+    }
+
+    fn connect_with_segments(&self, target: PeerTarget, bytes_max: u32) -> BoxFuture<'static, io::Result<Box<dyn Io>>> {
+        self.open_peer(target, Some(bytes_max))
+    }
+}
+
+impl SimConnector {
+    fn open_peer(&self, target: PeerTarget, segment_bytes: Option<u32>) -> BoxFuture<'static, io::Result<Box<dyn Io>>> {
         let this = self.clone();
         Box::pin(async move {
             let target = PeerTarget { node_id: alert_cluster_config::identity::first_id(target.node_id), ..target };
@@ -211,7 +230,7 @@ impl Connector for SimConnector {
             let shapes = this.directory.shapes(&this.from, target.node_id);
             let mut stream = this.open(target.address).await?;
             let Some([there, back]) = shapes else { return Ok(Box::new(stream) as Box<dyn Io>) };
-            let (near, mut far) = shaping::connection(there, back);
+            let (near, mut far) = shaping::connection(there, back, segment_bytes);
             tokio::spawn(async move { tokio::io::copy_bidirectional(&mut far, &mut stream).await });
             Ok(Box::new(near))
         })

@@ -7,7 +7,7 @@ use clap::{Args, Subcommand};
 use futures::future::join_all;
 use tokio::time::{Instant, sleep};
 
-use super::{join, membership, observe, status};
+use super::{apply, drain, join, membership, observe, restart, status};
 use crate::{
     App,
     exit::{Exit, Failure},
@@ -34,6 +34,8 @@ pub struct Cluster {
 enum Verb {
     /// Bootstrap the cluster on the node given with --node; does nothing if the cluster exists.
     Init,
+    /// Make the members, callers, limits and policy those of the description, after showing the difference.
+    Apply(apply::Apply),
     /// Add an empty node. It becomes a voter when it has caught up, unless it is a read replica.
     Add(join::Add),
     /// Replace a member with an empty node.
@@ -48,7 +50,7 @@ enum Verb {
         /// The voter's name or id.
         member: String,
     },
-    /// Remove a node from the cluster.
+    /// Remove a node from the cluster, or a missing machine from its layout.
     Remove {
         /// The node's name or id.
         member: String,
@@ -58,6 +60,20 @@ enum Verb {
         /// The name or id of the target voter; default: the fittest voter.
         to: Option<String>,
     },
+    /// Take the maintenance lease of a site or node, and wait until another leads. Its nodes still vote and answer.
+    Drain {
+        /// The name of a site or a node.
+        name: String,
+        #[command(flatten)]
+        terms: drain::Terms,
+    },
+    /// End the maintenance lease of a site or node.
+    Undrain {
+        /// The name of a site or a node.
+        name: String,
+    },
+    /// Restart or upgrade all nodes in turn, with a command of yours. Stops at the first node that is not healthy.
+    Restart(restart::Restart),
     /// Say whether a quorum of ready voters remains without these nodes and sites. Exits with 0 only if it does.
     MayStop {
         /// A node's name or id, or a site. If a name is both, it means both.
@@ -103,6 +119,13 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
         Verb::Expiries => return super::expiries::run(app).await,
         Verb::Revocations => return super::revoke::list(app).await,
         Verb::MayStop { members } => return may_stop(app, &members).await,
+        Verb::Apply(arguments) => return apply::run(app, arguments).await,
+        Verb::Restart(arguments) => return restart::run(app, arguments).await,
+        Verb::Drain { name, terms } => {
+            let (sites, exit) = drain::begin(app, drain::request_for(app, &name).await?, terms).await?;
+            return app.output.message(&sites, drain::text).map(|()| exit);
+        }
+        Verb::Undrain { name } => drain::run_end(app, &name).await?,
         Verb::Init => {
             if app.client.defaults().only_node.is_none() {
                 return Err(Failure::usage("specify the node to bootstrap the cluster on: --node host:port"));
@@ -118,12 +141,17 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
         Verb::Promote { member } => {
             let leader = leader_status(app).await?;
             let id = membership::node_id(&leader, &member).map_err(Failure::usage)?;
-            if membership::is_voter(&leader, id) {
+            // Release 0.5.0 states no layout.
+            let name = membership::names(&leader.members).of(id);
+            let stands_in = !leader.layout.is_empty() && !leader.layout.iter().any(|it| it.votes && it.name == name);
+            if membership::is_voter(&leader, id) && !stands_in {
                 say(format_args!("{} is already a voter; nothing changed", membership::names(&leader.members).of(id)));
                 members(app, &pb::MembershipResponse { members: leader.members, answer: leader.answer })?;
                 return Ok(Exit::Ok);
             }
-            app.confirm(&membership::promotion(&leader, id).map_err(Failure::usage)?)?;
+            if !membership::is_voter(&leader, id) {
+                app.confirm(&membership::promotion(&leader, id).map_err(Failure::usage)?)?;
+            }
             members(app, &admin.promote(id).await?)?;
         }
         Verb::Demote { member } => {
@@ -141,8 +169,14 @@ pub async fn run(app: &App, cluster: Cluster) -> Result<Exit, Failure> {
         }
         Verb::Remove { member } => {
             let leader = leader_status(app).await?;
-            let id = membership::node_id(&leader, &member).map_err(Failure::usage)?;
-            app.confirm(&membership::removal(&leader, id).map_err(Failure::usage)?)?;
+            let (id, effect) = match membership::missing(&leader, &member) {
+                Some(it) => (it.node_id, format!("This removes the missing machine {} from the layout.", it.name)),
+                None => {
+                    let id = membership::node_id(&leader, &member).map_err(Failure::usage)?;
+                    (id, membership::removal(&leader, id).map_err(Failure::usage)?)
+                }
+            };
+            app.confirm(&effect)?;
             members(app, &admin.remove(id).await?)?;
         }
         Verb::TransferLeader { to } => {

@@ -25,6 +25,12 @@ pub fn node_id(status: &pb::StatusResponse, node: &str) -> Result<u64, String> {
     }
 }
 
+/// The machine of the layout with this name or id, if it is no member.
+pub fn missing<'a>(status: &'a pb::StatusResponse, node: &str) -> Option<&'a pb::Machine> {
+    let machine = status.layout.iter().find(|it| it.name == node || node.parse() == Ok(it.node_id))?;
+    status.members.iter().all(|it| it.name != machine.name).then_some(machine)
+}
+
 pub fn names(members: &[pb::MemberStatus]) -> NodeNames {
     members.iter().map(|it| (it.node_id, &*it.name)).collect()
 }

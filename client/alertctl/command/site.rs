@@ -1,22 +1,15 @@
 //! `alertctl site`.
 
-use std::time::Duration;
-
 use alert_client::{pb, present};
 use clap::{Args, Subcommand};
 use jiff::SignedDuration;
-use tokio::time::{Instant, sleep};
 
-use super::{cluster::leader_status, sources::max_age};
+use super::{drain, sources::max_age};
 use crate::{
     App,
     exit::{Exit, Failure},
-    output::{say, table},
+    output::table,
 };
-
-/// How long `drain` waits for leadership to leave the site, and how often it checks.
-const DRAIN_WAIT: Duration = Duration::from_secs(30);
-const DRAIN_POLL: Duration = Duration::from_millis(250);
 
 /// Arguments of `site`.
 #[derive(Args)]
@@ -37,12 +30,14 @@ enum Verb {
         #[arg(value_parser = age_s)]
         age: u32,
     },
-    /// Take a site out of leadership, and wait until another site leads. Its nodes still vote and answer.
+    /// The same as 'cluster drain', for a site.
     Drain {
         /// The site's name.
         site: String,
+        #[command(flatten)]
+        terms: drain::Terms,
     },
-    /// Let a site lead again.
+    /// The same as 'cluster undrain', for a site.
     Undrain {
         /// The site's name.
         site: String,
@@ -64,7 +59,7 @@ fn age_text(age_s: u32) -> String {
 }
 
 pub async fn run(app: &App, arguments: Site) -> Result<Exit, Failure> {
-    let drain = |site, undo| app.client.drain_site(pb::DrainSiteRequest { site, undo, context: None });
+    let target = |site| pb::DrainSiteRequest { site, ..Default::default() };
     let mut exit = Exit::Ok;
     let sites = match arguments.verb {
         Verb::List => app.client.sites(Default::default()).await?,
@@ -78,32 +73,15 @@ pub async fn run(app: &App, arguments: Site) -> Result<Exit, Failure> {
             }
             app.client.put_max_age(pb::PutMaxAgeRequest { site, max_age_s, context: None }).await?
         }
-        Verb::Drain { site } => {
-            let sites = drain(site.clone(), false).await?;
-            exit = await_other_leader(app, &site).await?;
+        Verb::Drain { site, terms } => {
+            let sites;
+            (sites, exit) = drain::begin(app, target(site), terms).await?;
             sites
         }
-        Verb::Undrain { site } => drain(site, true).await?,
+        Verb::Undrain { site } => drain::end(app, target(site)).await?,
     };
     app.output.message(&sites, text)?;
     Ok(exit)
-}
-
-async fn await_other_leader(app: &App, site: &str) -> Result<Exit, Failure> {
-    let until = Instant::now() + app.client.defaults().deadline.unwrap_or(DRAIN_WAIT);
-    loop {
-        let status = leader_status(app).await?;
-        if let Some(leader) = status.members.iter().find(|it| it.node_id == status.leader_id && it.data_centre != site)
-        {
-            say(format_args!("{} in {} is the leader", leader.name, leader.data_centre));
-            return Ok(Exit::Ok);
-        }
-        if Instant::now() >= until {
-            say(format_args!("{site} is drained, but still leads: no other voter is fit to; see 'alertctl status'"));
-            return Ok(Exit::Partial);
-        }
-        sleep(DRAIN_POLL).await;
-    }
 }
 
 fn text(sites: &pb::Sites) -> String {

@@ -32,8 +32,11 @@ pub fn notes(statuses: &[&pb::StatusResponse], warnings: &[&pb::NodeWarning], na
     let tolerance = best.and_then(|status| status.checks.iter().find(|check| check.name == "tolerance"));
     let tolerance =
         tolerance.map(|it| it.warning().map_or(it.detail.clone(), |risk| format!("warning: tolerance: {risk}")));
-    let risks =
-        checks().filter(|(it, _)| it.name != "tolerance").filter_map(|(it, id)| Some(((&it.name, it.warning()?), id)));
+    // The leases say all that the check 'drain' does, and name their holders.
+    let leases =
+        Vec::from_iter(best.iter().flat_map(|it| &it.leases).map(|it| format!("warning: drain: {}", it.describe())));
+    let is_told = |it: &pb::Check| it.name == "tolerance" || it.name == "drain" && !leases.is_empty();
+    let risks = checks().filter(|(it, _)| !is_told(it)).filter_map(|(it, id)| Some(((&it.name, it.warning()?), id)));
     let risks = grouped(risks, names).into_iter().map(|((name, risk), nodes)| {
         let place = if nodes.len() == statuses.len() { String::new() } else { format!(" on {}", nodes.join(", ")) };
         format!("warning: {name}{place}: {risk}")
@@ -46,7 +49,8 @@ pub fn notes(statuses: &[&pb::StatusResponse], warnings: &[&pb::NodeWarning], na
         let until = present::time(it.acknowledged_until.as_ref()?);
         Some(format!("acknowledged until {until} ({}): {}: {}", it.reason, it.check, names.in_text(&it.text)))
     }));
-    tolerance.into_iter().chain(space).chain(risks).map(|it| names.in_text(&it)).chain(acknowledged).collect()
+    let notes = tolerance.into_iter().chain(space).chain(risks).map(|it| names.in_text(&it));
+    leases.iter().cloned().chain(notes).chain(acknowledged).collect()
 }
 
 /// The verdict in two sentences.

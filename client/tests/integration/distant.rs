@@ -27,7 +27,7 @@ impl<C: Connector> Connector for Distant<C> {
         Box::pin(async move {
             // TCP, TLS, and the node's first frame.
             sleep(ROUND_TRIP * 3).await;
-            let (mut node, (near, mut far)) = (node.await?, shaping::connection(there, back));
+            let (mut node, (near, mut far)) = (node.await?, shaping::connection(there, back, None));
             tokio::spawn(async move { copy_bidirectional(&mut far, &mut node).await });
             Ok(Box::new(near) as Box<dyn Io>)
         })

@@ -224,6 +224,18 @@ impl Anchors {
         result
     }
 
+    /// Lists these chains among the recent callers, as far as they would be admitted at `now_s`. Says which would be.
+    pub fn recall(&self, chains: &[&[Vec<u8>]], now_s: u64) -> Vec<bool> {
+        let now = UnixTime::since_unix_epoch(std::time::Duration::from_secs(now_s));
+        let chains = Vec::from_iter(chains.iter().map(|it| Vec::from_iter(it.iter().map(|der| der[..].into()))));
+        let added = self.added.get();
+        let found = Vec::from_iter(chains.iter().map(|it| self.identify_with(it, now, &added).ok()));
+        if let Some(callers) = &self.callers {
+            callers.recall(chains.iter().zip(&found).filter_map(|(chain, it)| Some((&chain[..], it.clone()?))));
+        }
+        found.iter().map(Option::is_some).collect()
+    }
+
     /// The files decide first. `added` decides only on a valid certificate to which they give no identity.
     pub(super) fn identify_with(
         &self,

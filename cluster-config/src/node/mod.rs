@@ -8,6 +8,7 @@ mod backup;
 mod ca_validate;
 mod compare;
 mod environment;
+mod live;
 mod live_source;
 mod raft_times;
 mod sections;
@@ -17,6 +18,7 @@ use std::path::Path;
 
 pub use backup::{BackupSection, NO_STORE};
 pub use environment::Environment;
+pub use live::LiveSettings;
 pub use live_source::LiveSourceTls;
 pub use raft_times::RaftTimes;
 pub use sections::{
@@ -78,6 +80,13 @@ impl NodeConfig {
     /// Raft's timers.
     pub fn raft_times(&self) -> RaftTimes {
         RaftTimes::of(&self.raft)
+    }
+}
+
+impl ClusterSection {
+    /// The Raft addresses of all listed members.
+    pub fn addresses(&self) -> impl Iterator<Item = &String> {
+        self.initial_members.iter().chain(self.other_members.iter().flatten())
     }
 }
 

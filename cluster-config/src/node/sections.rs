@@ -57,6 +57,9 @@ settings! {
         /// running with empty directories. If empty: form the cluster with `alertd init`. A member also looks for
         /// unreachable members at these addresses. Example: ["node1.alerts.example:7101", "node2.alerts.example:7101"].
         initial_members: Vec<String> = Vec::new();
+        /// The Raft addresses of further members, such as read replicas. With `alertd --rejoin`, an empty node asks there
+        /// if no initial member knows a leader, as after a restore on a read replica.
+        other_members: Option<Vec<String>> = None, example "[\"node4.alerts.example:7101\"]";
         /// Data centres for the leader, best first. Leadership moves to a healthy voter in a better one.
         preferred_data_centres: Vec<String> = Vec::new();
         /// How long that voter must be healthy before leadership moves, in seconds. The wait doubles each time that
@@ -195,7 +198,8 @@ settings! {
 }
 
 settings! {
-    /// Admission limits. Beyond them the node returns RESOURCE_EXHAUSTED with a retry delay.
+    /// Admission limits. Beyond them the node returns RESOURCE_EXHAUSTED with a retry delay. Once
+    /// `alertctl cluster apply` has run, the description replaces this section.
     optional LimitsSection {
         /// Maximum connections to the client port and the HTTP port together. Once half of the slots are in use, each
         /// caller is limited to a quarter of the slots, or to 64 if that is more.
@@ -222,7 +226,8 @@ settings! {
 }
 
 settings! {
-    /// Policy decisions of the organisation that runs this cluster.
+    /// Policy decisions of the organisation that runs this cluster. Once `alertctl cluster apply` has run, the
+    /// description replaces this section.
     optional PolicySection {
         /// While no quorum is reachable, serve reads from this node's local state and mark the responses accordingly.
         /// Applies to United Kingdom callers that set no read level or the session level, and never to partners.

@@ -104,16 +104,18 @@ fn cluster(config: &NodeConfig, faults: &mut Vec<Fault>) {
                        form a one-node cluster with 'alertd init'";
         faults.push(Fault::at(PATH, message));
     }
-    for (index, address) in members.iter().enumerate() {
+    for (index, address) in config.cluster.addresses().enumerate() {
         let message = match host_and_port(address) {
             Err(message) => message,
-            Ok(_) if members[..index].contains(address) => format!("{address} is listed twice"),
+            Ok(_) if config.cluster.addresses().take(index).any(|it| it == address) => {
+                format!("{address} is listed twice")
+            }
             Ok((host, _)) if config.tls.plaintext && !is_loopback(host) => {
                 format!("{host} is not a loopback address, which tls.plaintext = true requires")
             }
             Ok(_) => continue,
         };
-        faults.push(Fault::at(PATH, message));
+        faults.push(Fault::at(if index < members.len() { PATH } else { "cluster.other_members" }, message));
     }
 }
 

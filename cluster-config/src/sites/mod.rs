@@ -1,6 +1,7 @@
 //! Generates the files of a production cluster from a short description of its sites.
 //!
 //! * `description`: the input; `checks`: its validation; `plan`: the configuration that follows from it
+//! * `intent`: what a running cluster is compared with
 //! * `order`: the order of its client CAs
 //! * `requests`: keys and signing requests; `issued`: the record of their certificates
 //! * `own_keys`: the files of holders that make their own keys
@@ -10,6 +11,7 @@
 mod chart;
 mod checks;
 mod description;
+pub mod intent;
 mod issued;
 mod order;
 mod own_keys;
@@ -74,6 +76,10 @@ pub fn generate_and_sign(description: &Path, out: &Path, ca_keys: &[PathBuf]) ->
             unsigned.join(", ")
         ));
     }
+    let apply = match out.join("callers").exists() {
+        true => format!("\nIf the cluster is running, also run 'alertctl cluster apply {}'.", description.display()),
+        false => String::new(),
+    };
     // A wrong certificate must not leave a directory that looks ready to install.
     let staging = out.join("staging");
     remove(&staging)?;
@@ -84,7 +90,7 @@ pub fn generate_and_sign(description: &Path, out: &Path, ca_keys: &[PathBuf]) ->
         // A removed node must not stay ready to install. Elsewhere, users add files, such as a caller's own key.
         remove(&out.join("nodes"))?;
         move_into(&staging, out)?;
-        Ok(issued.reminders() + &next)
+        Ok(issued.reminders() + &next + &apply)
     });
     remove(&staging).and(written)
 }

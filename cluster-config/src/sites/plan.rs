@@ -210,7 +210,7 @@ impl Plan {
         // The rule of one certificate precedes those of groups.
         callers.sort_by_key(|it| it.subject.is_some());
         for it in callers {
-            let subject = it.subject.clone().unwrap_or(vec![format!("CN={}", self.common_name(&it))]);
+            let subject = self.subject(&it);
             let rule = rule(
                 subject,
                 &it.country,
@@ -305,6 +305,11 @@ impl Plan {
         common_name(&caller.name, &self.sites.cluster_id)
     }
 
+    /// The attributes by which a caller's certificates are known.
+    pub fn subject(&self, caller: &Caller) -> Vec<String> {
+        caller.subject.clone().unwrap_or_else(|| vec![format!("CN={}", self.common_name(caller))])
+    }
+
     /// The environment variables of `alertd` for both targets.
     pub fn variables(&self) -> Vec<(&'static str, String)> {
         let Sites { proxy, no_proxy, .. } = &self.sites;
@@ -344,8 +349,10 @@ impl Plan {
         let ([client, raft, http], ops) =
             ([0, 1, 5].map(|offset| self.address(interface, offset)), self.ops_address(node));
         let [for_clients, for_nodes] = [0, 1].map(|offset| self.address(&node.host, offset));
-        let voters =
-            Vec::from_iter(self.nodes.iter().filter(|it| !it.read_replica).map(|it| self.address(&it.host, 1)));
+        let [voters, replicas] = [false, true].map(|read_replica| {
+            let nodes = self.nodes.iter().filter(|it| it.read_replica == read_replica);
+            Vec::from_iter(nodes.map(|it| self.address(&it.host, 1)))
+        });
         let (id, name, site, mut config) = (node.id as i64, &*node.name, &*node.site, self.shared.clone());
         for (name, keys) in node.settings.clone() {
             require(
@@ -365,6 +372,9 @@ impl Plan {
                 tls = { certificate = "tls/node.pem", key = "tls/node.key" }
             },
         )?;
+        if !replicas.is_empty() {
+            merge(&mut config, toml! { cluster = { other_members = replicas } })?;
+        }
         if let Target::Package(package) = &self.target {
             let [log, state, audit] = package.data_directories(node)?;
             merge(

@@ -11,7 +11,10 @@ use std::{
 };
 
 use alert_core::{mutants::Mutant, pb::RaftFrame};
-use alert_runtime::health::{Duty, Round};
+use alert_runtime::{
+    health::{Duty, Round},
+    seam::PeerTarget,
+};
 use alert_storage::types::NodeId;
 use parking_lot::Mutex;
 use tokio::time::{Instant, timeout};
@@ -20,7 +23,7 @@ use crate::{
     RaftNode,
     transport::{
         link::{Fitness, Links},
-        peers::ConnectionKind,
+        visit,
     },
 };
 
@@ -28,8 +31,12 @@ const INTERVAL: Duration = Duration::from_millis(200);
 /// A leader that has resigned leaves elections to the others for this long.
 const STAY_OUT_FOR: Duration = Duration::from_secs(600);
 const PROBE_INTERVAL: Duration = Duration::from_secs(1);
+/// A probe takes over a second of a port's link.
+const PORT_PROBE_ROUNDS: u64 = 10;
 /// More than a jumbo frame.
 const PROBE_BYTES: usize = 16 * 1024;
+/// More than an Ethernet frame.
+const CANARY_BYTES: usize = 1600;
 
 /// The findings of [`Watch`]. Clones share them.
 #[derive(Clone, Default)]
@@ -41,9 +48,6 @@ struct Findings {
     stalled_since: Option<Instant>,
     /// The members that get heartbeats from this leader, but no entries.
     starved: BTreeSet<NodeId>,
-    /// The members to which large messages may not pass. Only a leader sends those, so this outlasts its term, until a
-    /// [`Probe`] passes.
-    blocked: BTreeSet<NodeId>,
     /// The members that are being sent a snapshot, and get no entries meanwhile.
     snapshots: BTreeSet<NodeId>,
     silent_term: Option<u64>,
@@ -60,10 +64,6 @@ impl Delivery {
     pub fn has_resigned(&self) -> bool {
         self.0.lock().resigned_at.is_some_and(|at| at.elapsed() < STAY_OUT_FOR)
             && !Mutant::ResignedLeaderCampaigns.is_planted()
-    }
-
-    pub fn blocked(&self) -> BTreeSet<NodeId> {
-        self.0.lock().blocked.clone()
     }
 
     /// Notes that a member is being sent a snapshot, until the result is dropped.
@@ -93,6 +93,11 @@ impl RaftNode {
         self.0.delivery.0.lock().stalled_since.map(|at| at.elapsed())
     }
 
+    /// True while this node sends a snapshot to that member.
+    pub fn is_sending_snapshot(&self, id: NodeId) -> bool {
+        self.0.delivery.0.lock().snapshots.contains(&id)
+    }
+
     /// The members with which this node's link is broken.
     pub fn links(&self) -> Links {
         self.0.links()
@@ -104,9 +109,9 @@ impl RaftNode {
         {
             let mut findings = self.0.delivery.0.lock();
             (findings.silent_term, findings.resigned_at) = (Some(self.metrics().current_term), Some(Instant::now()));
-            // A member that was not yet found starved would look like a better leader than the successor.
-            findings.blocked.extend(self.view().membership().nodes().map(|it| *it.0).filter(|id| *id != self.id()));
         }
+        // A member that was not yet found starved would look like a better leader than the successor.
+        self.other_members().into_iter().for_each(|id| self.peers().set_blocked(id, true));
         timeout(self.options().timings.no_progress, self.view().successor_of(self.id())).await.ok()
     }
 }
@@ -114,10 +119,12 @@ impl RaftNode {
 impl crate::node::Inner {
     pub(crate) fn links(&self) -> Links {
         let membership = self.cluster.membership();
-        let others = membership.nodes().map(|(id, _)| *id).filter(|id| *id != self.options.node_id);
+        let others =
+            Vec::from_iter(membership.nodes().map(|(id, _)| *id).filter(|id| *id != self.options.node_id)).into_iter();
         Links {
-            disconnected: others.filter(|id| !self.peers.is_linked(*id)).collect(),
-            starved: self.delivery.blocked(),
+            disconnected: others.clone().filter(|id| !self.peers.is_linked(*id)).collect(),
+            starved: self.peers.blocked(),
+            lossy: others.filter(|id| self.peers.is_lossy(*id)).collect(),
         }
     }
 }
@@ -150,8 +157,6 @@ impl Duty<RaftNode> for Watch {
         let metrics = node.metrics();
         let term = metrics.current_term;
         let mut findings = node.0.delivery.0.lock();
-        // A member that has restarted, or whose link was down, gets a new chance.
-        findings.blocked.retain(|id| peers.reachable(*id));
         let were_starved = std::mem::take(&mut findings.starved);
         findings.stalled_since = None;
         let before = std::mem::replace(self, Self { term, ..Self::default() });
@@ -165,9 +170,6 @@ impl Duty<RaftNode> for Watch {
             let (index, known) = (matched.map_or(0, |it| it.index), before.matched.get(&id).copied());
             let mark = Mark::after(known, index, index < last);
             self.matched.insert(id, mark);
-            if known.is_some_and(|it| it.index < index) {
-                findings.blocked.remove(&id);
-            }
             // One message may take long on a thin link.
             let limit = peers.timings(id).no_progress;
             if mark.since.elapsed() < limit || peers.bytes_arrived_within(id, limit) {
@@ -177,7 +179,9 @@ impl Duty<RaftNode> for Watch {
                 && peers.measured(id).and_then(|it| it.offer).is_some_and(|it| it.fitness == Fitness::Fit)
             {
                 findings.starved.insert(id);
-                findings.blocked.extend((!were_starved.contains(&id)).then_some(id));
+                if !were_starved.contains(&id) {
+                    peers.set_blocked(id, true);
+                }
             }
         }
         let committed = metrics.local_committed.map_or(0, |it| it.index);
@@ -194,19 +198,28 @@ impl Duty<RaftNode> for Watch {
 
 /// The task that tests whether large messages pass. So leadership leaves only a path that is broken, and returns only
 /// to one that is whole.
-pub(crate) struct Probe;
+#[derive(Default)]
+pub(crate) struct Probe {
+    rounds: u64,
+}
 
 impl Duty<RaftNode> for Probe {
     async fn round(&mut self, node: &RaftNode) -> Round {
-        for id in node.0.delivery.blocked() {
-            let limit = node.peers().timings(id).no_progress;
-            // A dropped packet blocks its connection, and this one is idle. The peer ignores the payload.
-            let Ok(connection) = node.peers().connection(id, ConnectionKind::Snapshot, limit).await else { continue };
-            let frame = RaftFrame { payload: vec![0; PROBE_BYTES].into() };
-            if timeout(limit, connection.client().hash_mark(frame)).await.is_ok_and(|response| response.is_ok()) {
-                node.0.delivery.0.lock().blocked.remove(&id);
-            }
-        }
+        let (peers, blocked) = (node.peers(), node.peers().blocked());
+        self.rounds += 1;
+        let is_due = |id: &&NodeId| !peers.is_port_link(**id) || self.rounds.is_multiple_of(PORT_PROBE_ROUNDS);
+        let probes = blocked.iter().filter(is_due).map(async |&node_id| {
+            let target = PeerTarget { node_id, address: node.view().node(node_id)?.raft_address };
+            visit::probe(peers.connector(), target, PROBE_BYTES).await.ok().map(|()| peers.set_blocked(node_id, false))
+        });
+        // Entries test the way from the leader. This tests the way to it, which callers' writes take too. If it stalls,
+        // the connection times out, and that marks the leader as blocked. The leader ignores the payload.
+        let canary = async {
+            let leader = node.view().leader_id().filter(|id| !blocked.contains(id) && !peers.is_port_link(*id))?;
+            let mut client = peers.client(leader, Duration::ZERO).await.ok()?;
+            timeout(PROBE_INTERVAL, client.hash_mark(RaftFrame { payload: vec![0; CANARY_BYTES].into() })).await.ok()
+        };
+        let _ = futures::join!(futures::future::join_all(probes), canary);
         Some(PROBE_INTERVAL)
     }
 }

@@ -14,7 +14,7 @@ use tonic::{Request, Response, Status};
 use super::{
     service::{RaftRpc, connection},
     transport::{
-        link::{LINKS_HEADER, OFFER_HEADER, PROGRESS_BYTES_MIN, RECHECK_HEADER, STOP_HEADER},
+        link::{LINKS_HEADER, LOSSY_HEADER, OFFER_HEADER, PROGRESS_BYTES_MIN, RECHECK_HEADER, STOP_HEADER},
         wire,
     },
 };
@@ -36,7 +36,11 @@ impl PeerLinkService for RaftRpc {
         let wants_to_stop = health.is_raised(Condition::StopDelayed) || health.is_raised(Condition::Stopping);
         wire::put_header(response.metadata_mut(), STOP_HEADER, &wants_to_stop);
         wire::put_header(response.metadata_mut(), RECHECK_HEADER, &health.is_raised(Condition::RecheckPending));
-        wire::put_header(response.metadata_mut(), LINKS_HEADER, &self.node.links());
+        let links = self.node.links();
+        wire::put_header(response.metadata_mut(), LINKS_HEADER, &links);
+        if !links.lossy.is_empty() {
+            wire::put_header(response.metadata_mut(), LOSSY_HEADER, &links.lossy);
+        }
         Ok(response)
     }
 

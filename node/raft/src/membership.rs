@@ -67,32 +67,26 @@ pub struct MembershipChanges {
 }
 
 impl MembershipChanges {
-    /// Makes a learner a voter, once it has kept up for long enough. A voter stays one: the leader may have promoted it
-    /// automatically.
+    /// The change that makes a learner a voter, once it has kept up for long enough; `None` for a voter.
     ///
     /// # Errors
-    /// Why it was not promoted; that its lag did not stay small before the deadline, among others.
-    pub async fn promote(&self, id: NodeId, deadline: Deadline) -> Result<(), AdminError> {
-        let turn = self.turn().await?;
+    /// It is no member, or its lag did not stay small before the deadline.
+    pub async fn promotion(
+        &self,
+        id: NodeId,
+        deadline: Deadline,
+    ) -> Result<Option<ChangeMembers<NodeId, Node>>, AdminError> {
         let membership = self.cluster.membership();
         if membership.get_node(&id).is_none() {
             return Err(AdminError::UnknownNode(id));
         }
         if membership.voter_ids().any(|voter| voter == id) {
-            return Ok(());
+            return Ok(None);
         }
         if !Mutant::VoterWithoutLearner.is_planted() {
             self.wait_until_it_keeps_up(id, deadline).await?;
         }
-        self.change(turn, ChangeMembers::AddVoterIds(BTreeSet::from([id])), true, BY_OPERATOR, deadline).await
-    }
-
-    /// Removes a member.
-    ///
-    /// # Errors
-    /// Why it was not removed.
-    pub async fn remove(&self, id: NodeId, deadline: Deadline) -> Result<(), AdminError> {
-        self.change(self.turn().await?, self.removal(id, deadline).await?, false, BY_OPERATOR, deadline).await
+        Ok(Some(ChangeMembers::AddVoterIds(BTreeSet::from([id]))))
     }
 
     /// The change that removes a member. Fails if the cluster cannot spare it.
@@ -120,12 +114,18 @@ impl MembershipChanges {
     }
 
     /// Makes a change of the leader's own, if the membership is still the one at `seen` and no other change is running.
-    pub async fn change_if_idle(&self, seen: Option<LogId>, change: ChangeMembers<NodeId, Node>, cause: &'static str) {
+    pub async fn change_if_idle(
+        &self,
+        seen: Option<LogId>,
+        change: ChangeMembers<NodeId, Node>,
+        retain: bool,
+        cause: &'static str,
+    ) {
         let _automatic = self.automatic.lock().await;
         if *self.cluster.membership().log_id() == seen
             && !self.is_half_changed()
             && let Some(turn) = self.free_turn()
-            && let Err(error) = self.change(turn, change, true, cause, Instant::now() + FINISH_PATIENCE).await
+            && let Err(error) = self.change(turn, change, retain, cause, Instant::now() + FINISH_PATIENCE).await
         {
             tracing::warn!(%error, "an automatic membership change failed");
         }

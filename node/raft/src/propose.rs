@@ -80,6 +80,8 @@ pub struct Proposer {
     queue: Arc<Mutex<Queue>>,
     wake: Arc<Notify>,
     bounds: ProposalBounds,
+    /// It starts as `bounds.queue_commands`.
+    queue_commands: Arc<AtomicUsize>,
     cluster: Arc<ClusterView>,
     takes: Gate,
     in_flight: Arc<watch::Sender<usize>>,
@@ -101,7 +103,12 @@ impl Proposer {
     pub fn new(bounds: ProposalBounds, cluster: Arc<ClusterView>, takes: Gate) -> Self {
         let in_flight = Arc::new(watch::channel(0).0);
         let (queue, wake, applying, latency) = Default::default();
-        Self { queue, wake, bounds, cluster, takes, in_flight, applying, latency }
+        let queue_commands = Arc::new(bounds.queue_commands.into());
+        Self { queue, wake, bounds, queue_commands, cluster, takes, in_flight, applying, latency }
+    }
+
+    pub(crate) fn set_queue_limit(&self, commands: usize) {
+        self.queue_commands.store(commands, Ordering::Relaxed);
     }
 
     /// Proposes one command and waits for its answer.
@@ -179,7 +186,7 @@ impl Proposer {
         if queue.stopped {
             return Err(ProposeError::Stopped);
         }
-        let full = queue.commands >= self.bounds.queue_commands
+        let full = queue.commands >= self.queue_commands.load(Ordering::Relaxed)
             || (queue.bytes + waiting.encoded.len() > self.bounds.queue_bytes && !queue.waiting.is_empty());
         if full {
             return Err(ProposeError::Overloaded { retry_after: RETRY_AFTER });

@@ -49,7 +49,7 @@ impl Default for TimeBounds {
 /// One node's view of the plausible time.
 pub struct TimeGuard {
     clock: Arc<dyn Clock>,
-    bounds: TimeBounds,
+    bounds: Mutex<TimeBounds>,
     known: Mutex<Known>,
 }
 
@@ -80,7 +80,11 @@ impl TimeGuard {
             is_caught_up: false,
             has_seen_cluster_run: false,
         };
-        Self { clock, bounds, known: Mutex::new(known) }
+        Self { clock, bounds: Mutex::new(bounds), known: Mutex::new(known) }
+    }
+
+    pub(crate) fn set_bounds(&self, bounds: TimeBounds) {
+        *self.bounds.lock() = bounds;
     }
 
     /// Notes the replicated time of the newest applied state.
@@ -92,10 +96,11 @@ impl TimeGuard {
     /// The time to propose when the clocks say `wall_ms`.
     pub fn limit(&self, wall_ms: u64) -> u64 {
         let Known { boot, replicated, expected, wall_offset, has_seen_cluster_run, .. } = self.update(None);
-        let (wall, step) = (wall_ms as i64, self.bounds.step_max.as_millis() as i64);
+        let bounds = *self.bounds.lock();
+        let (wall, step) = (wall_ms as i64, bounds.step_max.as_millis() as i64);
         let is_downtime = !has_seen_cluster_run
             && wall <= boot + wall_offset + step
-            && wall <= expected + self.bounds.downtime_max.as_millis() as i64;
+            && wall <= expected + bounds.downtime_max.as_millis() as i64;
         if replicated == 0 || wall <= expected + step || is_downtime { wall_ms } else { expected as u64 }
     }
 

@@ -40,6 +40,7 @@ pub fn rule(caller: &pb::AddedCaller) -> AddedCaller {
         is_group,
         valid_from,
         is_whole_subject,
+        is_described: _,
     } = caller.clone();
     let (system, uri) = ((!is_group).then_some(name), Some(uri).filter(|it| !it.is_empty()));
     let rule =
@@ -110,6 +111,7 @@ fn complete(
         };
     }
     let kept = before.cloned().unwrap_or(pb::AddedCaller { country: given.home.into(), ..Default::default() });
+    caller.is_described |= kept.is_described;
     for (field, kept) in
         [(&mut caller.role, kept.role), (&mut caller.country, kept.country), (&mut caller.authority, kept.authority)]
     {

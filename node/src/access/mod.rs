@@ -14,7 +14,10 @@ use std::{
 };
 
 use alert_api::{AccessBackend, Api, Circumstances};
-use alert_cluster_config::{expiry::Expiry, identity::Identity};
+use alert_cluster_config::{
+    expiry::Expiry,
+    identity::{Identity, IdentityRule, roles},
+};
 use alert_core::{
     alert::{Caller, time::from_ms},
     pb,
@@ -35,7 +38,7 @@ use tokio::{sync::Notify, time::timeout};
 
 use self::callers::Bounds;
 use crate::{
-    monitor::expiries,
+    monitor::{caller_certificates::CallerCertificates, expiries},
     officers::{Officers, Policy},
 };
 
@@ -85,6 +88,9 @@ impl Access {
         api.access().get_or_init(|| this.clone());
         let api = api.clone();
         node.health().task("added callers", Phase::Jobs).repeat(&this, move |this: Arc<Self>| this.round(api.clone()));
+        // Only now does this node know every caller that it admits.
+        let certificates = CallerCertificates::new(this.transport.clone());
+        node.health().job("callers' certificates").repeat(node, certificates);
         node.health().job("bounds of callers").repeat(&this, Self::check_bounds);
     }
 
@@ -187,6 +193,17 @@ impl AccessBackend for Access {
 
     fn out_of_bounds(&self, caller: &pb::AddedCaller) -> Option<String> {
         self.bounds().and_then(|it| it.cas_for(caller)).err()
+    }
+
+    fn in_files(&self) -> Vec<pb::AddedCaller> {
+        let Ok(Bounds { anchors, .. }) = self.bounds() else { return Vec::new() };
+        let caller = |rule: &IdentityRule| {
+            let IdentityRule { subject, uri, country, authority, system, role } = rule.clone();
+            let (role, is_group) = (role.filter(|it| !it.starts_with(roles::NODE))?, system.is_none());
+            let [name, country, authority, uri] = [system, country, authority, uri].map(Option::unwrap_or_default);
+            Some(pb::AddedCaller { name, role, country, authority, subject, uri, is_group, ..Default::default() })
+        };
+        anchors.file_rules().filter_map(caller).collect()
     }
 
     fn check_officer_policy(

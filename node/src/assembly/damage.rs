@@ -22,6 +22,7 @@ impl Rejoin {
             cluster_id: raft.cluster_id.clone(),
             name: raft.node.name.clone(),
             raft_address: raft.node.raft_address.clone(),
+            is_listed_as_voter: raft.cluster.initial_members.contains(&raft.node.raft_address),
             ..Default::default()
         };
         let disks = Disks { data: directories.clone(), audit: audit.directory.clone() };
@@ -32,6 +33,7 @@ impl Rejoin {
             disks,
             connector: connector.clone(),
             seeds,
+            other_members: raft.cluster.other_members.clone().unwrap_or_default(),
             health: raft.health.clone(),
             own,
         }

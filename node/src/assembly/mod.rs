@@ -7,6 +7,7 @@ mod peer_calls;
 use std::{future::pending, io, sync::Arc, time::Duration};
 
 use alert_api::{Api, ApiOptions, ApiParts, TokenSealer};
+use alert_cluster_config::node::LiveSettings;
 use alert_core::{
     search::normalise::{scripts::wade_giles, variants},
     state::read_command_level,
@@ -14,7 +15,7 @@ use alert_core::{
 use alert_raft::{RaftNode, RaftOptions, StartError};
 use alert_runtime::{
     backend::{AuditBackend, BoxFuture, Store},
-    health::{Condition, Effect, Phase},
+    health::{Condition, Duty, Effect, Phase},
     seam::{Blocking, Connector, Host, Lane, Listener, run},
 };
 use alert_storage::{
@@ -55,6 +56,8 @@ type WrapStore = Box<dyn FnOnce(Arc<dyn Store>) -> Arc<dyn Store> + Send>;
 #[non_exhaustive]
 pub struct Extras {
     pub monitor: monitor::Settings,
+    /// The limits and the policy in the node's file, which an applied description is compared with.
+    pub configured: LiveSettings,
     pub rejoin: Option<Rejoin>,
     #[cfg(feature = "backup")]
     pub backups: Option<crate::maintenance::Setup>,
@@ -116,8 +119,11 @@ impl Assembly {
         let audit = Arc::new(AuditLog::open(host.clone(), audit, &health).await?);
         let writes_waiting_max = raft.proposals.queue_commands;
         let gate = Gate::start(&storage.state, &health);
-        let connector = gate.peers(connector, raft.cluster.initial_members.clone());
+        let connector = gate.peers(connector, raft.cluster.addresses().cloned().collect());
         let node = RaftNode::start(raft, host.clone(), storage.clone(), connector).await?;
+        node.set_serves_without_quorum(options.local_without_quorum);
+        // Before any job proposes a time. The enforcer reports a failure.
+        cluster::settings::applied(&node).iter().flatten().for_each(|it| node.set_settings(it));
         let outages = Outages::start(&node);
         // First, because it keeps a fork from proposing anything.
         let forks = ForkWatch::start(&node, outages.clone());
@@ -126,9 +132,9 @@ impl Assembly {
         if let Some(rejoin) = extras.rejoin.filter(|_| !gate.is_closed()) {
             health.job("rejoin").repeat(&node, rejoin);
         }
-        let admin = cluster::start(&node, options.local_without_quorum);
+        let admin = cluster::start(&node, extras.configured);
         jobs::start(&node, &audit);
-        let older = older::start(&node, &audit, options.local_without_quorum).await;
+        let older = older::start(&node, &audit).await;
         let awaits_load = extras.monitor.awaits_load;
         monitor::start(&admin, &audit, disks, extras.monitor).await;
         let wrap_store = extras.wrap_store.unwrap_or_else(|| Box::new(|store| store));
@@ -142,6 +148,9 @@ impl Assembly {
             options,
         };
         let api = Api::with_health(parts, health, writes_waiting_max);
+        let mut settings = cluster::settings::Enforcer { api: api.clone(), in_force: None };
+        settings.round(&node).await;
+        node.health().job("settings").repeat(&node, settings);
         api.older_states().get_or_init(|| older);
         api.set_gate(Box::new(gate.clone()));
         monitor::quotas::start(&node, api.clone());
@@ -153,7 +162,7 @@ impl Assembly {
             api.maintenance()
                 .get_or_init(|| crate::maintenance::Maintenance::start(&admin, &audit, setup, gate, outages));
         }
-        let readmission = Readmission { node: node.clone(), deciding: Default::default() };
+        let readmission = Readmission::new(&admin);
         let peer_calls = Arc::new(peer_calls::PeerCalls {
             api: api.clone(),
             admin: admin.clone(),
@@ -188,7 +197,7 @@ impl Assembly {
             alert_api::serve(self.api.clone(), port, health.watch_ready(), pending()),
         );
         self.api.start_exchange();
-        self.admin.checks.detect();
+        self.admin.detect();
         health.report(Condition::Starting, false, "data directories are open and ports are bound");
     }
 

@@ -24,6 +24,7 @@ use crate::{
     audit::AuditLog,
     cluster::{Admin, store_id},
     jobs::{audit_anchor, reindex},
+    monitor::caller_certificates,
     older,
     recovery::{fork_guard::ForkWatch, loss, readmit::Readmission},
 };
@@ -44,6 +45,9 @@ impl PeerHandler for PeerCalls {
         }
         if request.method == older::report::METHOD {
             return older::report::forwarded(&self.admin.node, &self.audit, &request.message).await;
+        }
+        if request.method == caller_certificates::METHOD {
+            return caller_certificates::forwarded(&self.admin.node, &request.message).await;
         }
         #[cfg(feature = "rocksdb")]
         if request.method == crate::officers::stored::METHOD {

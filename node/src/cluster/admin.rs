@@ -2,15 +2,19 @@
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
+use alert_cluster_config::node::LiveSettings;
 use alert_core::{
     alert::time::{self, iso_text},
     pb,
     state::{
         command::{Command, Outcome},
-        is_founded, read_loss,
+        is_founded,
+        layout::Role,
+        leases::Lease,
+        read_loss,
     },
 };
-use alert_raft::{RaftNode, membership::BY_OPERATOR, propose::store_proposal};
+use alert_raft::{RaftNode, propose::store_proposal};
 use alert_runtime::{
     backend::{AdminBackend, AdminError, BoxFuture, Deadline},
     health::{Condition, Effect},
@@ -19,7 +23,15 @@ use alert_storage::types::{LogId, NodeId};
 use openraft::ServerState;
 use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 
-use super::{cluster_checks::ClusterChecks, join, placement::Placement, report::Reporter, upgrade};
+use super::{
+    cluster_checks::ClusterChecks,
+    join::{self, Cause},
+    layout,
+    member_upkeep::Refusals,
+    placement::Placement,
+    report::Reporter,
+    upgrade,
+};
 
 /// Between two looks at whether an action has come to its end.
 const LOOK: Duration = Duration::from_millis(5);
@@ -37,6 +49,10 @@ pub struct Admin {
     pub(crate) reporter: Arc<Reporter>,
     pub(crate) checks: Arc<ClusterChecks>,
     pub(crate) placement: Arc<Placement>,
+    pub(crate) refusals: Arc<Refusals>,
+    /// Those of this node's file.
+    pub(super) configured: Arc<LiveSettings>,
+    pub(super) started_ms: u64,
 }
 
 /// For scenario tests.
@@ -227,7 +243,30 @@ impl Admin {
             checks: Vec::new(),
             answer: None,
             raft_address: inner.options().node.raft_address.clone(),
+            started_at: Some(time::from_ms(self.started_ms)),
+            layout: Vec::new(),
+            leases: Vec::new(),
         })
+    }
+
+    /// Updates the conditions of consensus and of the cluster. Returns true if this node may stop.
+    pub(crate) fn detect(&self) -> bool {
+        self.detect_layout();
+        self.checks.detect()
+    }
+
+    fn machines(&self) -> Vec<pb::Machine> {
+        let layout =
+            self.node.newest().ok().and_then(|it| layout::read(&self.node, &*it.view).ok()).unwrap_or_default();
+        let machines = layout.wanted().cloned().map(|it| pb::Machine {
+            settings: layout.settings.as_ref().and_then(|all| all.own.get(&it.name).cloned()).unwrap_or_default(),
+            node_id: it.id,
+            name: it.name,
+            site: it.site,
+            raft_address: it.raft_address,
+            votes: it.role == Role::Voter,
+        });
+        machines.collect()
     }
 
     /// Sets the replicated time to the median of the voters' clocks, however far away that is.
@@ -288,15 +327,17 @@ impl AdminBackend for Admin {
 
     fn status(&self) -> BoxFuture<'_, Result<pb::StatusResponse, AdminError>> {
         Box::pin(async {
-            self.checks.detect();
+            self.detect();
             upgrade::detect(&self.node);
-            Ok(pb::StatusResponse { checks: self.node.health().ready().1, ..self.brief_status()? })
+            let leases = super::leases::open(&self.node).unwrap_or_default().iter().map(Lease::to_proto).collect();
+            let (checks, layout) = (self.node.health().ready().1, self.machines());
+            Ok(pb::StatusResponse { checks, layout, leases, ..self.brief_status()? })
         })
     }
 
     fn join(&self, node: pb::JoinRequest, deadline: Deadline) -> BoxFuture<'_, Result<pb::JoinResponse, AdminError>> {
         Box::pin(async move {
-            let node_id = within(deadline, join::join(&self.node, &node, true, BY_OPERATOR, deadline)).await?;
+            let node_id = within(deadline, join::join(&self.node, &node, Cause::Operator, deadline)).await?;
             Ok(pb::JoinResponse { node_id, members: self.members(), answer: None })
         })
     }
@@ -310,13 +351,20 @@ impl AdminBackend for Admin {
     }
 
     fn promote(&self, node_id: u64, deadline: Deadline) -> BoxFuture<'_, Result<pb::MembershipResponse, AdminError>> {
-        Box::pin(self.members_after(deadline, self.node.changes().promote(node_id, deadline)))
+        Box::pin(self.members_after(deadline, join::promote(&self.node, node_id, deadline)))
     }
 
     fn remove(&self, node_id: u64, deadline: Deadline) -> BoxFuture<'_, Result<pb::MembershipResponse, AdminError>> {
-        Box::pin(self.members_after(deadline, async move {
-            join::remove(&self.node, self.node.changes().turn().await?, node_id, true, BY_OPERATOR, deadline).await
-        }))
+        Box::pin(self.members_after(deadline, join::remove(&self.node, node_id, deadline)))
+    }
+
+    fn apply_layout(
+        &self,
+        layout: pb::Layout,
+        expected_changes: Option<Vec<String>>,
+        deadline: Deadline,
+    ) -> BoxFuture<'_, Result<pb::LayoutChanges, AdminError>> {
+        Box::pin(self.apply(layout, expected_changes, deadline))
     }
 
     fn transfer_leader(

@@ -7,8 +7,8 @@ use std::{
 
 use alert_cluster_config::identity::Issued;
 use alert_core::{
-    pb::PeerCondition,
-    state::{Revoked, warnings::read_acknowledgements},
+    pb::{self, PeerCondition},
+    state::{Revoked, leases::Lease, warnings::read_acknowledgements},
 };
 use alert_raft::RaftNode;
 use alert_runtime::{
@@ -17,7 +17,7 @@ use alert_runtime::{
 };
 use parking_lot::Mutex;
 
-use super::may_stop::may_stop;
+use super::{leases, may_stop::may_stop};
 
 fn fingerprint(bytes: &[u8]) -> u64 {
     u64::from_le_bytes(
@@ -28,7 +28,8 @@ fn fingerprint(bytes: &[u8]) -> u64 {
 /// What this node publishes for the comparisons.
 pub struct ClusterChecks {
     node: RaftNode,
-    serves_without_quorum: bool,
+    /// Those that events have reported.
+    reported_leases: Mutex<Vec<Lease>>,
     published: Mutex<PeerCondition>,
     /// The revocations in force.
     pub revoked: Mutex<Revoked>,
@@ -37,10 +38,10 @@ pub struct ClusterChecks {
 }
 
 impl ClusterChecks {
-    pub fn new(node: RaftNode, serves_without_quorum: bool) -> Self {
+    pub fn new(node: RaftNode) -> Self {
         Self {
             node,
-            serves_without_quorum,
+            reported_leases: Mutex::default(),
             published: Mutex::default(),
             revoked: Mutex::default(),
             is_leaving: false.into(),
@@ -70,7 +71,7 @@ impl ClusterChecks {
     pub fn condition(&self) -> PeerCondition {
         let published = self.published.lock();
         // Under the lock, so that an older result never replaces a newer one.
-        self.node.detect_conditions(self.serves_without_quorum);
+        self.node.detect_conditions();
         PeerCondition { is_ready: self.is_ready(), ..*published }
     }
 
@@ -83,7 +84,46 @@ impl ClusterChecks {
     pub async fn may_stop(&self, ids: &[u64]) -> Result<(), String> {
         let others = self.node.pongs().await.into_iter().filter_map(|(id, pong)| Some((id, pong?.condition)));
         let connected = others.chain([(self.node.id(), Some(self.condition()))]).collect();
-        may_stop(ids, self.node.view().membership().membership().get_joint_config(), &ready(&connected))
+        let leases = leases::open(&self.node).ok_or("this node cannot read which nodes are in maintenance")?;
+        may_stop(
+            ids,
+            self.node.view().membership().membership().get_joint_config(),
+            &ready(&connected),
+            &leases::members(&self.node, &leases),
+        )
+    }
+
+    /// Every node warns of every lease, because its own nodes may be down.
+    fn detect_leases(&self, leases: &[Lease]) {
+        let (health, own) = (self.node.health(), &self.node.options().node);
+        let mut reported = self.reported_leases.lock();
+        for lease in leases.iter().filter(|it| !reported.contains(it) && self.node.view().leads()) {
+            health.record(pb::NodeEventKind::Membership, &lease.to_proto().describe(), "");
+        }
+        for ended in
+            reported.iter().filter(|it| leases.iter().all(|open| open.target != it.target) && self.node.view().leads())
+        {
+            let cause = if self.node.host().clock.wall_ms() < ended.until_ms {
+                "an operator ended it"
+            } else {
+                "its time is up"
+            };
+            health.record(
+                pb::NodeEventKind::Membership,
+                &format!("the maintenance of {} is over", ended.target.name()),
+                cause,
+            );
+        }
+        leases.clone_into(&mut reported);
+        // The ops port shows the checks, so they name no person.
+        let text = |it: &Lease| {
+            let described = pb::Lease { holder: String::new(), reason: String::new(), ..it.to_proto() }.describe();
+            format!("{described}; end that with 'alertctl cluster undrain {}'", it.target.name())
+        };
+        let text = (!leases.is_empty()).then(|| Vec::from_iter(leases.iter().map(text)).join("; "));
+        let is_covered = leases.iter().any(|it| it.target.covers(&own.name, &own.data_centre));
+        health.set(Condition::Drained, text.clone().filter(|_| is_covered));
+        health.set(Condition::OthersDrained, text.filter(|_| !is_covered));
     }
 
     pub(super) async fn check_unused(&self, certificate: &Issued) -> Result<(), AdminError> {
@@ -100,12 +140,14 @@ impl ClusterChecks {
     }
 
     /// Updates the conditions of consensus and of the cluster. Returns true if this node may stop.
-    pub fn detect(&self) -> bool {
+    pub(super) fn detect(&self) -> bool {
         let health = self.node.health();
         let stored = self.node.storage().state.read().ok().and_then(|view| read_acknowledgements(&view).ok());
         let (mut in_force, now_ms) = (stored.unwrap_or_default(), self.node.host().clock.wall_ms());
         in_force.retain(|_, it| now_ms < it.until_ms);
         health.set_acknowledgements(in_force);
+        let leases = leases::open(&self.node);
+        leases.iter().for_each(|it| self.detect_leases(it));
         health.set(Condition::AddressOutdated, outdated_address(&self.node));
         let (membership, own) = (self.node.view().membership(), self.condition());
         // The connected members. One of an older release tells nothing.
@@ -151,8 +193,11 @@ impl ClusterChecks {
         compare(Condition::TokenKeyDiffers, Condition::TokenKeyUncompared, "the token key is different", |it| {
             it.token_key
         });
+        let configs = membership.membership().get_joint_config();
         self.node.is_serving()
-            && may_stop(&[self.node.id()], membership.membership().get_joint_config(), &ready).is_ok()
+            && leases.is_some_and(|it| {
+                may_stop(&[self.node.id()], configs, &ready, &leases::members(&self.node, &it)).is_ok()
+            })
     }
 }
 

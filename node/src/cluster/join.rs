@@ -6,13 +6,13 @@ use alert_core::{
     pb,
     state::{
         command::Command,
+        layout::{Machine, Role},
         sites::{SiteCommand, Unchecked, read_sites},
     },
 };
 use alert_raft::{
     RaftNode,
     membership::{BY_OPERATOR, Turn},
-    propose::store_proposal,
     transport::visit::{describe, enrol},
 };
 use alert_runtime::{
@@ -25,20 +25,35 @@ use alert_storage::{
 };
 use openraft::ChangeMembers;
 
+use super::layout::{self, propose};
+
+/// Why a node is added.
+#[derive(Clone, Copy)]
+pub enum Cause {
+    /// The machine that it replaces may not come back.
+    Operator,
+    /// It has asked for this reason, and gets this role.
+    Rejoin(&'static str, Role),
+}
+
+impl Cause {
+    fn text(self) -> &'static str {
+        if let Self::Rejoin(text, _) = self { text } else { BY_OPERATOR }
+    }
+}
+
 fn refused(error: impl std::fmt::Display) -> AdminError {
     AdminError::Refused(error.to_string())
 }
 
 /// Adds the empty node at an address, and returns its id. It is promoted later, unless it is a read replica.
-/// `bars` applies to the member that it replaces, as in [`remove`].
 ///
 /// # Errors
 /// Why it was not added.
 pub async fn join(
     node: &RaftNode,
     request: &pb::JoinRequest,
-    bars: bool,
-    cause: &'static str,
+    cause: Cause,
     deadline: Deadline,
 ) -> Result<NodeId, AdminError> {
     node.changes().check_leads()?;
@@ -49,7 +64,7 @@ pub async fn join(
         let (address, given) = (&request.raft_address, request.node_id);
         return Err(refused(format!("the node at {address} has id {id}, not {given}")));
     }
-    add(node, &pb::JoinRequest { node_id: id, ..request.clone() }, bars, cause, deadline).await?;
+    add(node, &pb::JoinRequest { node_id: id, ..request.clone() }, cause, deadline).await?;
     Ok(id)
 }
 
@@ -71,48 +86,69 @@ pub async fn add_learner(
     add(
         node,
         &pb::JoinRequest { node_id, name, raft_address, client_address, data_centre, ..learner },
-        false,
-        BY_OPERATOR,
+        Cause::Operator,
         deadline,
     )
     .await
 }
 
-/// Removes a member. With `bars`, its machine cannot rejoin by itself.
-pub async fn remove(
+/// Removes a member, or a machine that is missing. It cannot rejoin by itself.
+pub async fn remove(node: &RaftNode, node_id: NodeId, deadline: Deadline) -> Result<(), AdminError> {
+    let turn = node.changes().turn().await?;
+    if node.view().node(node_id).is_some() {
+        return remove_member(node, turn, node_id, Cause::Operator, deadline).await;
+    }
+    let (layout, membership) = (layout::confirmed(node, deadline).await?, node.view().membership());
+    let is_missing = |it: &&Machine| it.id == node_id && membership.nodes().all(|(_, member)| member.name != it.name);
+    let missing = layout.wanted().find(is_missing).cloned().ok_or(AdminError::UnknownNode(node_id))?;
+    layout::set_role(node, node_id, Machine { role: Role::Removed, ..missing }, deadline).await
+}
+
+async fn remove_member(
     node: &RaftNode,
     turn: Turn,
     node_id: NodeId,
-    bars: bool,
-    cause: &'static str,
+    cause: Cause,
     deadline: Deadline,
 ) -> Result<(), AdminError> {
     let removal = node.changes().removal(node_id, deadline).await?;
-    // The bar goes first, because it has no effect on a member.
-    let command = Command::BarRejoin { node_id };
-    if bars {
-        let answer = node.proposer().propose(store_proposal(command), deadline).await;
-        answer.map(drop).map_err(|error| AdminError::Failed(format!("failed to bar node {node_id}: {error}")))?;
+    if matches!(cause, Cause::Operator) {
+        set_role(node, node_id, Role::Removed, deadline).await?;
     }
     report_unchecked(node, node_id, deadline).await?;
-    node.changes().change(turn, removal, false, cause, deadline).await
+    node.changes().change(turn, removal, false, cause.text(), deadline).await
 }
 
-/// Makes a voter a read replica, which only an operator can promote again.
+/// Makes a learner a voter, once it has kept up for long enough.
+pub async fn promote(node: &RaftNode, node_id: NodeId, deadline: Deadline) -> Result<(), AdminError> {
+    let turn = node.changes().turn().await?;
+    let change = node.changes().promotion(node_id, deadline).await?;
+    set_role(node, node_id, Role::Voter, deadline).await?;
+    match change {
+        Some(change) => node.changes().change(turn, change, true, BY_OPERATOR, deadline).await,
+        None => Ok(()),
+    }
+}
+
+/// Makes a voter a read replica.
 pub async fn demote(node: &RaftNode, node_id: NodeId, deadline: Deadline) -> Result<(), AdminError> {
     let turn = node.changes().turn().await?;
     let change = node.changes().removal(node_id, deadline).await?;
-    let command = Command::Site(SiteCommand::Demote { node_id }.into());
-    // This goes first, or the leader would promote the member again. It has no effect on a voter.
-    propose(node, command, deadline).await?;
+    set_role(node, node_id, Role::ReadReplica, deadline).await?;
     match change {
         ChangeMembers::RemoveVoters(_) => node.changes().change(turn, change, true, BY_OPERATOR, deadline).await,
         _ => Ok(()),
     }
 }
 
+async fn set_role(node: &RaftNode, node_id: NodeId, role: Role, deadline: Deadline) -> Result<(), AdminError> {
+    let member = node.view().node(node_id).ok_or(AdminError::UnknownNode(node_id))?;
+    super::leases::check_vote(node, node_id, role == Role::Voter)?;
+    layout::set_role(node, node_id, layout::machine(node_id, &member, role), deadline).await
+}
+
 /// Only a node itself checks its searches of older data again. So its removal is reported, unless it says that it has none.
-async fn report_unchecked(node: &RaftNode, node_id: NodeId, deadline: Deadline) -> Result<(), AdminError> {
+pub(super) async fn report_unchecked(node: &RaftNode, node_id: NodeId, deadline: Deadline) -> Result<(), AdminError> {
     let member = node.view().node(node_id).ok_or(AdminError::UnknownNode(node_id))?;
     let sites = read_sites(&*node.newest()?.view).map_err(|error| AdminError::Failed(error.to_string()))?;
     if !sites.has_had_max_age(&member.data_centre) && node.peers().measured(node_id).is_none_or(|it| !it.awaits_recheck)
@@ -129,18 +165,7 @@ async fn report_unchecked(node: &RaftNode, node_id: NodeId, deadline: Deadline) 
     propose(node, Command::Site(SiteCommand::ReportUnchecked(unchecked).into()), deadline).await
 }
 
-async fn propose(node: &RaftNode, command: Command, deadline: Deadline) -> Result<(), AdminError> {
-    let answer = node.proposer().propose(store_proposal(command), deadline).await?;
-    answer.map(drop).map_err(|rejection| AdminError::Failed(format!("the state refused the command: {rejection:?}")))
-}
-
-async fn add(
-    node: &RaftNode,
-    request: &pb::JoinRequest,
-    bars: bool,
-    cause: &'static str,
-    deadline: Deadline,
-) -> Result<(), AdminError> {
+async fn add(node: &RaftNode, request: &pb::JoinRequest, cause: Cause, deadline: Deadline) -> Result<(), AdminError> {
     let mut turn = node.changes().turn().await?;
     let id = request.node_id;
     if request.replaces != 0 && node.view().node(request.replaces).is_none() {
@@ -157,10 +182,22 @@ async fn add(
         )));
     }
     if !clashes.is_empty() {
-        remove(node, turn, request.replaces, bars, cause, deadline).await?;
+        remove_member(node, turn, request.replaces, cause, deadline).await?;
         turn = node.changes().turn().await?;
     }
-    node.changes().change(turn, ChangeMembers::AddNodes(BTreeMap::from([(id, entry)])), true, cause, deadline).await
+    let role = match cause {
+        // An operator may have decided since the node asked.
+        Cause::Rejoin(_, role) => match layout::role_of(&layout::confirmed(node, deadline).await?, id, &entry) {
+            Some(Role::Removed) => return Err(refused("an operator has removed this node")),
+            stored => stored.unwrap_or(role),
+        },
+        Cause::Operator if request.read_replica => Role::ReadReplica,
+        Cause::Operator => Role::Voter,
+    };
+    layout::set_role(node, id, layout::machine(id, &entry, role), deadline).await?;
+    node.changes()
+        .change(turn, ChangeMembers::AddNodes(BTreeMap::from([(id, entry)])), true, cause.text(), deadline)
+        .await
 }
 
 /// Checks the node, tells it whether to ask for promotion, and returns its entry for the membership.

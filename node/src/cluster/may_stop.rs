@@ -19,13 +19,22 @@ const POINTLESS_FOR: Duration = Duration::from_secs(10);
 
 /// Nodes may stop if they have no vote, or if the other `ready` voters are a quorum. An unready voter is no exception:
 /// it may still vote, or hold the last copy of a write. `configs` has two sets of voters during a membership change.
-pub fn may_stop(ids: &[NodeId], configs: &[BTreeSet<NodeId>], ready: &BTreeSet<NodeId>) -> Result<(), String> {
+/// The `leased` nodes may stop at any time, so they do not count.
+pub fn may_stop(
+    ids: &[NodeId],
+    configs: &[BTreeSet<NodeId>],
+    ready: &BTreeSet<NodeId>,
+    leased: &BTreeSet<NodeId>,
+) -> Result<(), String> {
     for voters in configs.iter().filter(|voters| ids.iter().any(|id| voters.contains(id))) {
-        let (up, down): (Vec<NodeId>, Vec<_>) =
-            voters.iter().filter(|other| !ids.contains(other)).partition(|other| ready.contains(other));
+        let (up, down): (Vec<NodeId>, Vec<_>) = voters
+            .iter()
+            .filter(|other| !ids.contains(other))
+            .partition(|other| ready.contains(other) && !leased.contains(other));
         let (up, all, needed) = (up.len(), voters.len(), voters.len() / 2 + 1);
         if up < needed {
-            let down = String::from_iter(down.iter().map(|other| format!("; node {other} is not ready")));
+            let state = |other| if leased.contains(other) { "in maintenance" } else { "not ready" };
+            let down = String::from_iter(down.iter().map(|other| format!("; node {other} is {}", state(other))));
             let who = Vec::from_iter(ids.iter().map(|id| format!("node {id}"))).join(" and ");
             return Err(format!("without {who}, {up} of {all} voters are ready, and a quorum needs {needed}{down}"));
         }
@@ -95,10 +104,13 @@ mod tests {
 
     #[test]
     fn a_voter_may_stop_only_if_the_other_ready_voters_are_a_quorum() {
-        let spared = |configs: &[&[u64]], ready: &[u64]| {
-            let configs = Vec::from_iter(configs.iter().map(|voters| voters.iter().copied().collect()));
-            Vec::from_iter((1..=4).filter(|id| may_stop(&[*id], &configs, &ready.iter().copied().collect()).is_ok()))
-        };
+        let spared =
+            |configs: &[&[u64]], ready: &[u64]| {
+                let configs = Vec::from_iter(configs.iter().map(|voters| voters.iter().copied().collect()));
+                Vec::from_iter((1..=4).filter(|id| {
+                    may_stop(&[*id], &configs, &ready.iter().copied().collect(), &BTreeSet::new()).is_ok()
+                }))
+            };
         assert_eq!(spared(&[&[1, 2, 3]], &[1, 2, 3]), [1, 2, 3, 4]);
         assert_eq!(spared(&[&[1, 2, 3]], &[1, 2, 4]), [3, 4], "a learner does not count");
         assert_eq!(spared(&[&[1, 2, 3]], &[]), [4], "a survivor of a lost quorum is needed");

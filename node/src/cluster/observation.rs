@@ -6,12 +6,13 @@ use super::Admin;
 
 impl Admin {
     pub(super) fn observation(&self, asked: &pb::ObservationRequest) -> pb::Observation {
-        self.checks.detect();
+        self.detect();
         let (node, links) = (&self.node, self.node.links());
         let link = |node_id| {
             let measured = node.peers().measured(node_id).filter(|_| !links.disconnected.contains(&node_id));
             let problem = match (measured, node.peers().last_fault(node_id)) {
                 (Some(_), _) if links.starved.contains(&node_id) => "it drops large packets".into(),
+                (Some(_), _) if links.lossy.contains(&node_id) => "it loses many packets".into(),
                 (Some(_), _) => String::new(),
                 (None, fault) if fault.is_empty() => "pings get no answer".into(),
                 (None, fault) => fault,

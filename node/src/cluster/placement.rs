@@ -2,12 +2,16 @@
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
-use alert_core::{mutants::Mutant, pb::DescribeRequest};
+use alert_core::{
+    mutants::Mutant,
+    pb::DescribeRequest,
+    state::{FLOOR_LEVEL, read_command_level},
+};
 use alert_raft::{
     RaftNode,
     leadership::Hold,
     transport::{
-        link::{Fitness, Measured, Offer},
+        link::{Fitness, Links, Measured, Offer},
         peers::ConnectionKind,
     },
 };
@@ -123,6 +127,13 @@ impl Placement {
         }
     }
 
+    /// Hands leadership to any other voter, because a leader cannot take its own vote.
+    pub async fn give_up_vote(&self, deadline: Deadline) -> Result<(), AdminError> {
+        let _moving = self.moving.lock().await;
+        self.node.view().explain_next_leader(format!("node {} is to lose its vote", self.node.id()));
+        self.node.transfers().transfer(&successors(&self.as_leader(), &self.others()).0, deadline).await.map(drop)
+    }
+
     /// If the `best` do not catch up, an unfit leader tries the other voters at once.
     async fn hand_over(&self, best: &[NodeId], patience: Duration) -> Result<(NodeId, u64), AdminError> {
         let transfers = self.node.transfers();
@@ -176,7 +187,15 @@ impl Placement {
             _ => node.peers().links_of(id),
         };
         let Some(links) = links_of(voter) else { return self.unreached(node.id()) };
-        let is_broken = |id: &NodeId| links.is_broken(*id) || links_of(*id).is_some_and(|it| it.is_broken(voter));
+        // A snapshot may fill its link. A leader of release 0.5.0 knows no loss, and would hand back.
+        let counts_loss = |ends: [NodeId; 2]| {
+            !ends.into_iter().any(|id| node.is_sending_snapshot(id))
+                && node.newest().is_ok_and(|it| read_command_level(&*it.view).is_ok_and(|level| level > FLOOR_LEVEL))
+        };
+        let fails =
+            |links: &Links, from, to| links.is_broken(to) || links.lossy.contains(&to) && counts_loss([from, to]);
+        let is_broken =
+            |id: &NodeId| fails(&links, voter, *id) || links_of(*id).is_some_and(|it| fails(&it, *id, voter));
         membership.nodes().map(|(id, _)| *id).filter(|id| *id != voter).filter(is_broken).collect()
     }
 

@@ -17,14 +17,14 @@ pub struct Members {
 }
 
 impl Members {
-    /// Asks at these Raft addresses, and at the configured initial members.
+    /// Asks at these Raft addresses, and at the configured members.
     pub(super) async fn ask(
         &self,
         config: &NodeConfig,
         addresses: impl Iterator<Item = String>,
     ) -> anyhow::Result<Survivors> {
         let connector = TcpConnector::new(Arc::new(Transport::open(config)?));
-        let addresses = addresses.chain(config.cluster.initial_members.clone()).collect();
+        let addresses = addresses.chain(config.cluster.addresses().cloned()).collect();
         Ok(Survivors::ask(&connector, &config.node.cluster_id, addresses, &self.ignore_address).await)
     }
 }

@@ -6,7 +6,8 @@ use alert_core::{alert::time::from_ms, pb};
 use super::Maintenance;
 
 pub(super) fn report(node: &Maintenance, with_callers: bool) -> pb::AccessReport {
-    let settings = node.config.shared_settings().into_iter().chain(node.shared_options.clone());
+    let in_force = node.config.under(crate::cluster::settings::applied(&node.node).unwrap_or_default());
+    let settings = in_force.shared_settings().into_iter().chain(node.shared_options.clone());
     let now_s = (node.host.clock.wall_ms() / 1000) as i64;
     let callers = node.transport.tls().filter(|_| with_callers).map(|tls| tls.callers().list(now_s));
     pb::AccessReport {

@@ -1,5 +1,6 @@
 //! Detects the conditions of the node's machine and files, and exports metrics.
 
+pub(crate) mod caller_certificates;
 mod certificates;
 mod deadlines;
 mod disks;

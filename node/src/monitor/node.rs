@@ -29,7 +29,7 @@ impl Duty<Admin> for NodeGauges {
     async fn round(&mut self, admin: &Admin) -> Round {
         let (node, health) = (&admin.node, admin.node.health());
         health.expire();
-        gauge!(metric::MAY_STOP).set(u8::from(admin.checks.detect()));
+        gauge!(metric::MAY_STOP).set(u8::from(admin.detect()));
         gauge!(metric::VOTERS).set(node.view().membership().voter_ids().count() as f64);
         for (task, at) in health.successes() {
             gauge!(metric::TASK_SUCCESS_AGE, "task" => task).set(at.elapsed());

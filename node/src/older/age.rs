@@ -92,10 +92,17 @@ pub enum Dating {
 
 impl Ages {
     /// A missing or corrupt file, or one of another epoch, means that nothing is known.
-    pub fn load(bytes: &[u8], epoch: u64, now: Now) -> Self {
-        let loaded = unseal::<Saved>(bytes).ok().filter(|it| it.epoch == epoch).map(|saved| {
-            // Exact without a reboot, and too little with one.
-            let least_ms = if now.boot_ms >= saved.at.boot_ms { now.boot_ms - saved.at.boot_ms } else { now.boot_ms };
+    pub fn load(bytes: &[u8], epoch: u64, machine_id: Option<&str>, now: Now) -> Self {
+        let saved = unseal::<(Saved, String)>(bytes).map(|(saved, id)| (saved, Some(id)));
+        let saved = saved.or_else(|_| unseal::<Saved>(bytes).map(|saved| (saved, None)));
+        let loaded = saved.ok().filter(|(it, _)| it.epoch == epoch).map(|(saved, saved_id)| {
+            let least_ms = match saved_id.zip(machine_id) {
+                // The disk may have moved to a machine that has been running for long.
+                Some((before, now)) if before != now => 0,
+                // Exact without a reboot, and too little with one.
+                _ if now.boot_ms >= saved.at.boot_ms => now.boot_ms - saved.at.boot_ms,
+                _ => now.boot_ms,
+            };
             Loaded { boot_ms: now.boot_ms - least_ms.max(now.wall_ms - saved.at.wall_ms), saved }
         });
         Self { loaded, ..Self::default() }
@@ -142,12 +149,20 @@ impl Ages {
     }
 
     /// Adds a confirmation, and returns the new file.
-    pub fn save(&mut self, epoch: u64, applied_index: u64, proven_at: Duration, now: Now) -> Vec<u8> {
+    pub fn save(
+        &mut self,
+        epoch: u64,
+        applied_index: u64,
+        proven_at: Duration,
+        machine_id: Option<&str>,
+        now: Now,
+    ) -> Vec<u8> {
         self.confirmations.retain(|it| it.applied_index < applied_index);
         self.confirmations.push(Confirmation { applied_index, boot_ms: proven_at.as_millis() as i64 });
         self.confirmations.drain(..self.confirmations.len().saturating_sub(CONFIRMATIONS_MAX));
         let (cluster_ms, confirmations) = (self.cluster_ms(now) as i64, self.confirmations.clone());
-        seal(&Saved { epoch, at: now, cluster_ms, confirmations })
+        let saved = Saved { epoch, at: now, cluster_ms, confirmations };
+        machine_id.map_or_else(|| seal(&saved), |id| seal(&(&saved, id)))
     }
 }
 
@@ -162,8 +177,8 @@ mod tests {
     /// Saved at wall time 5,000 and 1,000 s after boot. Index 7 was then 11 s old, and index 9 was 1 s old.
     fn file() -> Vec<u8> {
         let mut ages = Ages::default();
-        ages.save(1, 7, Duration::from_secs(989), at(4990, 990));
-        ages.save(1, 9, Duration::from_secs(999), at(5000, 1000))
+        ages.save(1, 7, Duration::from_secs(989), None, at(4990, 990));
+        ages.save(1, 9, Duration::from_secs(999), None, at(5000, 1000))
     }
 
     #[test]
@@ -178,25 +193,34 @@ mod tests {
             (at(5060, 20), at(5070, 60), 9, Err(CLOCK_IN_DOUBT)),
             (at(0, 20), at(5100, 60), 9, Ok(101)),
         ] {
-            let age = Ages::load(&file(), 1, started).since_restart(index, now);
+            let age = Ages::load(&file(), 1, None, started).since_restart(index, now);
             assert_eq!(age.map(|it| it.as_secs()), age_s, "{started:?} {now:?}");
         }
     }
 
     #[test]
+    fn the_uptime_of_another_machine_says_nothing_of_the_age() {
+        let file = Ages::default().save(1, 9, Duration::from_secs(999), Some("a"), at(5000, 1000));
+        let age =
+            |machine_id, now| Ages::load(&file, 1, Some(machine_id), now).since_restart(9, now).map(|it| it.as_secs());
+        assert_eq!([age("b", at(5060, 2_592_000)), age("b", at(5060, 500))], [Ok(61), Ok(61)]);
+        assert_eq!([age("a", at(5060, 2_592_000)), age("b", at(4000, 20))], [Err(CLOCK_IN_DOUBT); 2]);
+    }
+
+    #[test]
     fn nothing_is_known_of_an_earlier_state_or_another_epoch_or_from_a_damaged_file() {
         let (now, whole) = (at(5060, 1060), file());
-        assert!(Ages::load(&whole, 1, now).since_restart(6, now).is_err());
-        assert!(Ages::load(&whole, 2, now).since_restart(9, now).is_err());
+        assert!(Ages::load(&whole, 1, None, now).since_restart(6, now).is_err());
+        assert!(Ages::load(&whole, 2, None, now).since_restart(9, now).is_err());
         for length in 0..whole.len() {
-            assert!(Ages::load(&whole[..length], 1, now).since_restart(9, now).is_err());
+            assert!(Ages::load(&whole[..length], 1, None, now).since_restart(9, now).is_err());
         }
     }
 
     #[test]
     fn a_clock_that_stood_still_during_a_reboot_shows_once_the_node_is_fresh() {
         for (time_ms, dating) in [(5_041_000, Dating::Right), (5_641_000, Dating::Wrong)] {
-            let mut ages = Ages::load(&file(), 1, at(5020, 20));
+            let mut ages = Ages::load(&file(), 1, None, at(5020, 20));
             ages.note_search(ages.cluster_ms(at(5030, 30)), at(5030, 30));
             ages.observe(time_ms - 1000, Some(Duration::ZERO), at(5040, 40));
             assert_eq!(ages.dating(), Dating::Unchecked);
@@ -212,7 +236,7 @@ mod tests {
         ages.observe(70_000, fresh, at(9001, 11));
         ages.observe(71_000, Some(Duration::from_secs(50)), at(9061, 71));
         assert_eq!(ages.cluster_ms(at(100, 81)), 140_000);
-        let file = ages.save(1, 9, Duration::from_secs(11), at(9071, 81));
-        assert_eq!(Ages::load(&file, 1, at(9171, 5)).cluster_ms(at(9171, 5)), 240_000);
+        let file = ages.save(1, 9, Duration::from_secs(11), None, at(9071, 81));
+        assert_eq!(Ages::load(&file, 1, None, at(9171, 5)).cluster_ms(at(9171, 5)), 240_000);
     }
 }

@@ -21,7 +21,9 @@ use std::{
 use alert_core::{
     alert::time::iso_text,
     state::{
+        MACHINE_ID_LEVEL,
         findings::open_doubts,
+        read_command_level,
         sites::{read_reports, read_sites},
     },
 };
@@ -61,20 +63,20 @@ pub(crate) struct OlderData {
     pending: Arc<()>,
 }
 
-/// `serves_without_quorum`: the released policy `local_without_quorum` is set.
-pub(crate) async fn start(node: &RaftNode, audit: &Arc<AuditLog>, serves_without_quorum: bool) -> Arc<OlderData> {
-    let (files, path) = (node.host().files.clone(), node.storage().directory.log_root().join(AGE_FILE));
-    let saved = node.host().run(Lane::Snapshot, move || files.read(&path)).await.unwrap_or_default();
+pub(crate) async fn start(node: &RaftNode, audit: &Arc<AuditLog>) -> Arc<OlderData> {
+    let (host, path) = (node.host().clone(), node.storage().directory.log_root().join(AGE_FILE));
+    let read = move || (host.files.read(&path).unwrap_or_default(), host.clock.machine_id());
+    let (saved, machine_id) = node.host().run(Lane::Snapshot, read).await;
     let older = Arc::new(OlderData {
         node: node.clone(),
-        ages: Mutex::new(Ages::load(&saved, node.cluster().epoch, Now::of(&*node.host().clock))),
+        ages: Mutex::new(Ages::load(&saved, node.cluster().epoch, machine_id.as_deref(), Now::of(&*node.host().clock))),
         is_armed: false.into(),
         reads: 0.into(),
         pending: Arc::default(),
     });
     let recheck = recheck::Recheck::load(&older, audit.clone()).await;
     node.health().job("recheck").repeat(&older, recheck);
-    let keeper = Keeper { serves_without_quorum, saved: None };
+    let keeper = Keeper { machine_id, saved: None };
     node.health().job("older data").repeat(&older, keeper);
     older
 }
@@ -130,7 +132,7 @@ impl OlderStates for OlderData {
 
 /// Keeps the conditions of this node's site up to date, and saves the age of the state.
 struct Keeper {
-    serves_without_quorum: bool,
+    machine_id: Option<String>,
     /// When the age was last saved, and the `ReadHandle::proven_at` of that time.
     saved: Option<(Instant, Duration)>,
 }
@@ -144,7 +146,7 @@ impl Duty<Arc<OlderData>> for Keeper {
         let age = older
             .age(Duration::MAX)
             .ok()
-            .or_else(|| node.state_age().filter(|_| self.serves_without_quorum && node.served().is_ok()));
+            .or_else(|| node.state_age().filter(|_| node.serves_without_quorum() && node.served().is_ok()));
         health.set_may_serve_stale(age.is_some());
         let stale = |age: Duration| {
             format!("its data is {} s old; it answers only the searches that may have older data", age.as_secs())
@@ -152,11 +154,6 @@ impl Duty<Arc<OlderData>> for Keeper {
         health.set(Condition::Stale, age.filter(|age| *age >= CUT_OFF_AFTER).map(stale));
 
         let ((sites, report, doubts), state, now) = (read?, node.newest().ok()?, Now::of(&*node.host().clock));
-        let drained = sites
-            .drained
-            .contains(site)
-            .then(|| format!("the site {site} is out of leadership; end that with 'alertctl site undrain'"));
-        health.set(Condition::SiteDrained, drained);
         let unchecked = "searches of older data could not be fully checked again";
         let report = report.filter(|it| state.meta.time_ms < it.at_ms + WARN_FOR_MS);
         let warning = match doubts {
@@ -169,7 +166,11 @@ impl Duty<Arc<OlderData>> for Keeper {
         if let Some(proven_at) = state.proven_at.filter(|_| sites.max_age(site).is_some())
             && self.saved.is_none_or(|(at, saved)| at.elapsed() >= SAVE_INTERVAL && saved != proven_at)
         {
-            let bytes = older.ages.lock().save(node.cluster().epoch, state.applied_index, proven_at, now);
+            let machine_id = self
+                .machine_id
+                .as_deref()
+                .filter(|_| read_command_level(&*state.view).is_ok_and(|it| it >= MACHINE_ID_LEVEL));
+            let bytes = older.ages.lock().save(node.cluster().epoch, state.applied_index, proven_at, machine_id, now);
             self.saved = Some((Instant::now(), proven_at));
             drop(state);
             let (files, path) = (node.host().files.clone(), node.storage().directory.log_root().join(AGE_FILE));

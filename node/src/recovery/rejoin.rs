@@ -5,6 +5,7 @@
 
 use std::{io, sync::Arc, time::Duration};
 
+use alert_cluster_config::identity::first_id;
 use alert_core::pb;
 use alert_raft::RaftNode;
 use alert_runtime::{
@@ -14,7 +15,7 @@ use alert_runtime::{
 use alert_storage::set_aside::{Disks, NO_DATA, SUPERSEDED};
 use tokio::time::sleep;
 
-use super::readmit::ask;
+use super::readmit::{ask, other_identity};
 
 const INTERVAL: Duration = Duration::from_millis(500);
 
@@ -25,6 +26,8 @@ pub struct Rejoin {
     pub(crate) disks: Disks,
     pub(crate) connector: Arc<dyn Connector>,
     pub(crate) seeds: Vec<String>,
+    /// They may be behind thin links, so only a node without data asks them.
+    pub(crate) other_members: Vec<String>,
     pub(crate) health: Health,
     pub(crate) own: pb::PeerRejoin,
     /// The log and the state had no identity before this start.
@@ -45,13 +48,21 @@ impl Rejoin {
 
     /// Returns the new id, once the leader has agreed.
     async fn ask(&self, disk: pb::PeerRejoin) -> Option<u64> {
-        let pb::PeerRejoin { cluster_id, name, raft_address, .. } = self.own.clone();
+        let pb::PeerRejoin { cluster_id, name, raft_address, is_listed_as_voter, .. } = self.own.clone();
+        let seeds = [&self.seeds[..], if disk.is_empty || disk.is_damaged { &self.other_members } else { &[] }];
         let answer = match disk.is_damaged && matches!(self.on_disk(Disks::expire).await, Ok(Some(_))) {
             true => Err("its data was damaged twice within six hours; replace the disk".into()),
             false => {
-                ask(&*self.connector, &self.seeds, &pb::PeerRejoin { cluster_id, name, raft_address, ..disk }).await
+                ask(
+                    &*self.connector,
+                    &seeds,
+                    &pb::PeerRejoin { cluster_id, name, raft_address, is_listed_as_voter, ..disk },
+                )
+                .await
             }
         };
+        let is_own = |id: u64| id == 0 || first_id(id) == first_id(self.disks.data.node_id);
+        let answer = answer.and_then(|id| if is_own(id) { Ok(id) } else { Err(other_identity(first_id(id))) });
         let waits = answer.as_ref().err().filter(|_| disk.is_empty || disk.is_damaged);
         self.health.set(Condition::RejoinWaits, waits.map(|reason| format!("waiting: {reason}")));
         answer.ok().filter(|id| *id != 0)

@@ -66,14 +66,26 @@ struct Peers {
     listed: Vec<String>,
 }
 
+type Connecting = BoxFuture<'static, io::Result<Box<dyn Io>>>;
+
 impl Connector for Peers {
-    fn connect(&self, target: PeerTarget) -> BoxFuture<'static, io::Result<Box<dyn Io>>> {
+    fn connect(&self, target: PeerTarget) -> Connecting {
+        self.if_allowed(target, |target| self.inner.connect(target))
+    }
+
+    fn connect_with_segments(&self, target: PeerTarget, bytes_max: u32) -> Connecting {
+        self.if_allowed(target, |target| self.inner.connect_with_segments(target, bytes_max))
+    }
+}
+
+impl Peers {
+    fn if_allowed(&self, target: PeerTarget, connect: impl FnOnce(PeerTarget) -> Connecting) -> Connecting {
         let is_member = || self.gate.0.raft_meta().membership.nodes().any(|(_, it)| it.raft_address == target.address);
         if self.listed.contains(&target.address) && self.gate.is_closed() && !is_member() {
             return Box::pin(async {
                 Err(io::Error::other("a drill copy calls no address in cluster.initial_members"))
             });
         }
-        self.inner.connect(target)
+        connect(target)
     }
 }

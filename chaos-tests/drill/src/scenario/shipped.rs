@@ -14,6 +14,8 @@ pub const SHIPPED: &[(&str, &str)] = shipped![
     "one-way-partition",
     "deaf-leader",
     "large-packets-dropped",
+    "large-packets-to-leader",
+    "lossy-link",
     "one-link-broken",
     "port-cut-off",
     "port-thin-link",

@@ -19,6 +19,7 @@ use std::{
 
 use alert_cluster_config::NodeConfig;
 use anyhow::Context;
+use rand::{Rng, SeedableRng, rngs::SmallRng};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::{
@@ -109,7 +110,13 @@ impl Impaired {
         if self.holds_back(bytes) || has_loss || !delay.is_zero() || kbit_per_s.is_some() {
             self.bytes.fetch_add(bytes as u64, Ordering::Relaxed);
         }
-        if has_loss { 3 * delay + RETRANSMISSION_MIN } else { delay }
+        if !has_loss {
+            return delay;
+        }
+        // A retransmission can be lost too, and then the wait doubles.
+        let mut random = SmallRng::seed_from_u64(self.packets.load(Ordering::Relaxed));
+        let further_losses = (0..4).take_while(|_| random.random_bool(loss_percent / 100.0)).count();
+        delay + (2 * delay + RETRANSMISSION_MIN) * ((2 << further_losses) - 1)
     }
 }
 
@@ -347,10 +354,13 @@ impl Proxy {
                 if near.set_nodelay(true).is_err() || far.set_nodelay(true).is_err() {
                     return;
                 }
+                // A caller's maximum segment size holds for its packets in both directions.
+                let segment_bytes = socket2::SockRef::from(&near).tcp_mss().map_or(CHUNK_BYTES, |it| it as usize);
+                let most = if segment_bytes < SEGMENT_BYTES { segment_bytes } else { CHUNK_BYTES };
                 let ((near_in, near_out), (far_in, far_out)) = (near.into_split(), far.into_split());
                 tokio::join!(
-                    carry(near_in, far_out, (from, to), faults.subscribe()),
-                    carry(far_in, near_out, (to, from), faults.subscribe()),
+                    carry(near_in, far_out, (from, to), most, faults.subscribe()),
+                    carry(far_in, near_out, (to, from), most, faults.subscribe()),
                 );
             });
         }
@@ -358,21 +368,33 @@ impl Proxy {
 }
 
 /// Carries bytes while the link is whole; an end is a message like any other.
-async fn carry(from: OwnedReadHalf, to: OwnedWriteHalf, link: (u64, u64), faults: watch::Receiver<Faults>) {
+async fn carry(
+    from: OwnedReadHalf,
+    to: OwnedWriteHalf,
+    link: (u64, u64),
+    chunk_bytes: usize,
+    faults: watch::Receiver<Faults>,
+) {
     let (sender, receiver) = mpsc::channel(CHUNKS_UNDER_WAY);
     let delay = faults.clone();
-    tokio::join!(take(from, sender, link, delay), give(receiver, to, link, faults));
+    tokio::join!(take(from, sender, link, chunk_bytes, delay), give(receiver, to, link, faults));
 }
 
 /// Empty at the end of the stream.
 type Chunk = (Instant, Vec<u8>);
 
-async fn take(mut from: OwnedReadHalf, chunks: mpsc::Sender<Chunk>, link: (u64, u64), faults: watch::Receiver<Faults>) {
-    let mut chunk = vec![0; CHUNK_BYTES];
+async fn take(
+    mut from: OwnedReadHalf,
+    chunks: mpsc::Sender<Chunk>,
+    link: (u64, u64),
+    chunk_bytes: usize,
+    faults: watch::Receiver<Faults>,
+) {
+    let mut chunk = vec![0; chunk_bytes];
     loop {
         let thin = faults.borrow().thin.get(&link).cloned();
         let is_thin = thin.is_some() || faults.borrow().impairments(link).any(|it| it.bandwidth.is_some());
-        let most = if is_thin { PACKET_BYTES } else { CHUNK_BYTES };
+        let most = if is_thin { PACKET_BYTES.min(chunk_bytes) } else { chunk_bytes };
         let count = from.read(&mut chunk[..most]).await.unwrap_or(0);
         faults.borrow().bytes.fetch_add(count as u64, Ordering::Relaxed);
         if let Some(bandwidth) = thin {
@@ -501,7 +523,7 @@ mod tests {
 
         let loss = impair(Impairment { loss_percent: 5.0, ..Impairment::default() });
         let delays = futures::future::join_all((0..1000).map(|_| loss.send(1))).await;
-        assert!((45..=55).contains(&delays.iter().filter(|it| **it == RETRANSMISSION_MIN).count()));
+        assert!((45..=55).contains(&delays.iter().filter(|it| **it >= RETRANSMISSION_MIN).count()));
     }
 
     #[tokio::test]

@@ -7,7 +7,8 @@
 //! directions, and `audit/` has a sealed file. From 0.4.0 on, the state has a verified submission, a barred node,
 //! import runs and decisions about followed alerts, and `log/` has the history of the CAs in `trust/`. From 0.5.0 on,
 //! `log/` has every command of feature version 5, and the shipped log ends with a comparison of state hashes. From
-//! feature version 6 on, the state has travellers, read and unread notices, and an open and a closed finding.
+//! feature version 6 on, the state has travellers, read and unread notices, an open and a closed finding, and a
+//! layout.
 
 use std::{fs, path::Path, process::Command, time::Duration};
 

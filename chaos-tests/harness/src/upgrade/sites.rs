@@ -76,7 +76,20 @@ pub(super) async fn fill(
     // A removed node that does not answer is reported, because it may have had searches to check.
     cluster.discard_node(replica.id())?;
     cluster.remove(replica.id()).await?;
+    if has_findings {
+        describe(&operator).await?;
+    }
     Ok(question)
+}
+
+/// Applies the layout that the cluster has, with a limit, and ends the lease of the port.
+async fn describe(operator: &AlertClient) -> anyhow::Result<()> {
+    let pb::StatusResponse { cluster_id, layout: machines, .. } = operator.admin().status().await?;
+    let layout = pb::Layout { cluster_id, machines, settings: [("limits.feeds_open_max".into(), "300".into())].into() };
+    let preview = operator.admin().preview_layout(layout.clone()).await?;
+    operator.admin().apply_layout(layout, &preview).await?;
+    operator.drain_site(pb::DrainSiteRequest { site: PORT.into(), undo: true, ..Default::default() }).await?;
+    Ok(())
 }
 
 async fn miss(officer: &AlertClient) -> anyhow::Result<()> {

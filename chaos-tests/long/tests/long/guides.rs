@@ -74,3 +74,8 @@ fn a_nightly_sync_survives_a_cut_off_file_and_is_undone() {
 fn a_new_partner_sees_only_what_its_agreement_covers() {
     cook("A partner's onboarding");
 }
+
+#[test]
+fn an_applied_description_adds_a_node_and_raises_a_limit() {
+    cook("A change of the cluster");
+}

@@ -248,7 +248,7 @@ async fn assert_has_commands(node: &Stopped, commands: &str) {
 async fn the_fixture_of_feature_version_6_has_its_commands_its_register_and_its_findings() {
     let (_cluster, _, node) = open(&fixtures().nth(6).unwrap());
     let commands = "RestrictAll Revive NoteSync Ordered PreparedWithKeys AcknowledgeNotices Site.ReportFinding \
-        Site.CloseFinding";
+        Site.CloseFinding Layout TakeLease EndLease NoteCertificates";
     assert_has_commands(&node, commands).await;
     let view = node.state().unwrap().read().unwrap();
     for prefix in ["decisions about/", "restricted alerts/", "decision index/", "decided categories/"] {

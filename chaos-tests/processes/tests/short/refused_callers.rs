@@ -181,3 +181,34 @@ async fn an_operator_reads_no_alert_and_another_cluster_gets_no_answer() {
     assert!(error.message.contains(sentence), "{error}");
     other.wait_for_log(sentence).await.unwrap();
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_expiry_of_a_callers_latest_certificate_is_known_on_every_node_and_after_a_restart() {
+    let cluster = LocalCluster::builder().nodes(2).development().start().await.unwrap();
+    let ([first, second], operator) = ([1, 2].map(|id| cluster.node(id).unwrap()), cluster.client("operator").unwrap());
+    let uk = DevCa::open_or_create(&cluster.directory().join("ca"), "uk-clients").unwrap();
+    let call = async |node: &NodeProcess, age_days: u32, days_left: u32| {
+        let (now, day) = (SystemTime::now(), Duration::from_secs(24 * 60 * 60));
+        let holder = Holder {
+            not_before: now - age_days * day,
+            not_after: now + days_left * day,
+            ..Holder::client(roles::SEARCH, "GB", "border-force", "gate-7")
+        };
+        impostor(&cluster, &uk, &holder, &node.client_address().unwrap()).admin().topology().await.unwrap();
+    };
+    let until_warns = async |node: &NodeProcess, warns: bool| {
+        let client = operator.at_node(node.client_address().unwrap());
+        let has_result = || async {
+            let all = client.expiries(Default::default()).await.unwrap_or_default().expiries;
+            Ok(all.iter().any(|it| it.name.ends_with("gate-7") && it.warning.is_empty() != warns).then_some(()))
+        };
+        wait_until("the caller's expiry", Duration::from_secs(60), has_result).await.unwrap();
+    };
+    call(&first, 3, 300).await;
+    call(&second, 2, 3).await;
+    until_warns(&first, true).await;
+    second.restart().unwrap();
+    until_warns(&second, true).await;
+    call(&first, 1, 300).await;
+    until_warns(&second, false).await;
+}

@@ -122,6 +122,15 @@ impl ClusterService for Service {
     async fn promote(&self, _: Request<pb::PromoteRequest>) -> Result<Response<pb::MembershipResponse>, Status> {
         Err(Status::unimplemented("not in this fake"))
     }
+    async fn preview_layout(
+        &self,
+        _: Request<pb::PreviewLayoutRequest>,
+    ) -> Result<Response<pb::LayoutChanges>, Status> {
+        Err(Status::unimplemented("not in this fake"))
+    }
+    async fn apply_layout(&self, _: Request<pb::ApplyLayoutRequest>) -> Result<Response<pb::LayoutChanges>, Status> {
+        Err(Status::unimplemented("not in this fake"))
+    }
     async fn set_time(&self, _: Request<pb::SetTimeRequest>) -> Result<Response<pb::SetTimeResponse>, Status> {
         Err(Status::unimplemented("the fake cluster has no replicated time"))
     }

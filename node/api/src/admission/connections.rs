@@ -1,7 +1,10 @@
 //! Connection slots of the client port. They are counted per authenticated caller, so no caller can take them all.
 //! A quarter of them is reserved for national callers.
 
-use std::sync::Arc;
+use std::sync::{
+    Arc,
+    atomic::{AtomicUsize, Ordering::Relaxed},
+};
 
 use alert_runtime::limits::{CALLER_CONNECTIONS_MIN, CALLER_CONNECTIONS_PART};
 use parking_lot::Mutex;
@@ -30,7 +33,7 @@ impl NoPlace {
 
 /// All places of the port.
 pub struct Places {
-    most: usize,
+    most: AtomicUsize,
     taken: Arc<Mutex<Ledger>>,
 }
 
@@ -42,7 +45,12 @@ pub struct Permit {
 
 impl Places {
     pub fn new(most: usize) -> Self {
-        Self { most, taken: Arc::default() }
+        Self { most: most.into(), taken: Arc::default() }
+    }
+
+    /// Connections above a lower limit stay open.
+    pub fn set_limit(&self, most: usize) {
+        self.most.store(most, Relaxed);
     }
 
     /// A place for one more connection of `caller`. While half of them are free, nobody is kept out.
@@ -50,17 +58,16 @@ impl Places {
     /// # Errors
     /// All places are taken, or all that this caller may have.
     pub fn take(&self, caller: Account) -> Result<Permit, NoPlace> {
-        let callers_most = (self.most / CALLER_CONNECTIONS_PART).max(CALLER_CONNECTIONS_MIN);
+        let most = self.most.load(Relaxed);
+        let callers_most = (most / CALLER_CONNECTIONS_PART).max(CALLER_CONNECTIONS_MIN);
         let mut taken = self.taken.lock();
-        if taken.total() >= self.most {
+        if taken.total() >= most {
             return Err(NoPlace::Port);
         }
-        let has_share = taken.total() < self.most / 2
+        let has_share = taken.total() < most / 2
             || match caller {
                 Account::National(_) => taken.held(caller) < callers_most,
-                Account::Partner { .. } => {
-                    taken.admits_partner(caller, self.most - self.most / CALLER_CONNECTIONS_PART)
-                }
+                Account::Partner { .. } => taken.admits_partner(caller, most - most / CALLER_CONNECTIONS_PART),
             };
         if !has_share {
             return Err(NoPlace::Caller);

@@ -4,7 +4,13 @@
 //! A search is refused as soon as it is unlikely to meet its deadline. Otherwise an overloaded node would spend its time
 //! on searches that nobody waits for.
 
-use std::{sync::Arc, time::Duration};
+use std::{
+    sync::{
+        Arc,
+        atomic::{AtomicUsize, Ordering::Relaxed},
+    },
+    time::Duration,
+};
 
 use alert_runtime::{backend::Deadline, limits::ANSWER_STEP, ops::metric};
 use parking_lot::Mutex;
@@ -42,7 +48,7 @@ struct State {
 pub(crate) struct Turns {
     class: Class,
     threads: usize,
-    waiting_max: usize,
+    waiting_max: Arc<AtomicUsize>,
     state: Arc<Mutex<State>>,
     gauge: metrics::Gauge,
 }
@@ -58,7 +64,11 @@ impl Turns {
     pub fn new(class: Class, threads: usize, waiting_max: usize) -> Self {
         let state = State { free: threads, schedule: Schedule::new(), shown: 0 };
         let gauge = metrics::gauge!(metric::WORK_WAITING, "class" => class.name());
-        Self { class, threads, waiting_max, gauge, state: Arc::new(Mutex::new(state)) }
+        Self { class, threads, waiting_max: Arc::new(waiting_max.into()), gauge, state: Arc::new(Mutex::new(state)) }
+    }
+
+    pub fn set_limit(&self, waiting_max: usize) {
+        self.waiting_max.store(waiting_max, Relaxed);
     }
 
     /// Waits for a turn.
@@ -86,7 +96,7 @@ impl Turns {
                 schedule.forget(|job| job.turn.is_closed());
                 let is_admitted = self.admits(schedule, caller, length, deadline)
                     || self.has_time(schedule, caller, length, deadline)
-                        && schedule.waiting() >= self.waiting_max
+                        && schedule.waiting() >= self.waiting_max.load(Relaxed)
                         && schedule.displace(caller);
                 if !is_admitted {
                     return Err(overloaded(self.class, self.expected_time(schedule, caller, length)));
@@ -106,8 +116,9 @@ impl Turns {
 
     /// A caller's long jobs leave half of the places to its short ones.
     fn admits(&self, schedule: &Schedule<Job>, caller: Account, length: Length, deadline: Deadline) -> bool {
-        schedule.waiting() < self.waiting_max
-            && (length == Length::Short || schedule.waiting_of(caller, length) < self.waiting_max.div_ceil(2))
+        schedule.waiting() < self.waiting_max.load(Relaxed)
+            && (length == Length::Short
+                || schedule.waiting_of(caller, length) < self.waiting_max.load(Relaxed).div_ceil(2))
             && self.has_time(schedule, caller, length, deadline)
     }
 

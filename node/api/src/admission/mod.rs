@@ -24,6 +24,7 @@ pub use account::{Account, CallerKey};
 use alert_cluster_config::node::LimitsSection;
 use alert_core::{alert::time::iso_text, pb};
 use alert_runtime::{backend::Deadline, limits, ops::metric};
+use arc_swap::ArcSwap;
 pub(super) use fair_queue::Turn;
 pub(super) use multiplexed::StreamSlot;
 pub(super) use quota::until_midnight;
@@ -111,6 +112,27 @@ impl From<&LimitsSection> for AdmissionLimits {
 }
 
 impl AdmissionLimits {
+    fn most(&self, class: Class, writes_waiting_max: usize) -> usize {
+        match class {
+            Class::Linearizable => self.linearizable_waiting_max,
+            Class::Search | Class::UndatedSearch => self.searches_waiting_max,
+            Class::Batch => self.batches_open_max,
+            Class::Feed => self.feeds_open_max,
+            Class::RequestBytes => limits::REQUEST_BYTES_MAX,
+            Class::PartnerWrite => limits::PARTNER_WRITES_MAX.min(writes_waiting_max.div_ceil(4)),
+        }
+    }
+
+    fn caller_rate(&self) -> Rate {
+        Rate { per_second: self.caller_calls_per_s, burst: self.caller_burst_calls, per_day: 0 }
+    }
+
+    fn export(&self) {
+        for class in Class::ALL {
+            metrics::gauge!(metric::LIMIT, "limit" => class.name()).set(self.most(class, 0) as f64);
+        }
+    }
+
     /// Messages of one batch that are worked on at once: one for each core, if those of all batches fit in the queue.
     pub(crate) fn batch_messages_in_flight(&self) -> usize {
         self.threads.min(self.searches_waiting_max / self.batches_open_max.max(1)).max(limits::BATCH_MESSAGES_IN_FLIGHT)
@@ -136,7 +158,7 @@ pub struct Admission {
     national: Workers,
     partners: Workers,
     partner_writes: Share,
-    caller_rate: Rate,
+    caller_rate: ArcSwap<Rate>,
     callers: Quotas<CallerKey>,
     agreements: Quotas<String>,
     stream_slots: StreamSlots,
@@ -145,17 +167,8 @@ pub struct Admission {
 
 impl Admission {
     pub fn new(limits: AdmissionLimits, writes_waiting_max: usize) -> Self {
-        let most = |class| match class {
-            Class::Linearizable => limits.linearizable_waiting_max,
-            Class::Search | Class::UndatedSearch => limits.searches_waiting_max,
-            Class::Batch => limits.batches_open_max,
-            Class::Feed => limits.feeds_open_max,
-            Class::RequestBytes => limits::REQUEST_BYTES_MAX,
-            Class::PartnerWrite => limits::PARTNER_WRITES_MAX.min(writes_waiting_max.div_ceil(4)),
-        };
-        for class in Class::ALL {
-            metrics::gauge!(metric::LIMIT, "limit" => class.name()).set(most(class) as f64);
-        }
+        let most = |class| limits.most(class, writes_waiting_max);
+        limits.export();
         // Searches have as many threads as there are; longer work leaves them half.
         let threads = |class| match class {
             Class::Linearizable | Class::Search => limits.threads,
@@ -170,12 +183,23 @@ impl Admission {
             national: workers(),
             partners: workers(),
             partner_writes: Share::new(Class::PartnerWrite, most(Class::PartnerWrite)),
-            caller_rate: Rate { per_second: limits.caller_calls_per_s, burst: limits.caller_burst_calls, per_day: 0 },
+            caller_rate: ArcSwap::from_pointee(limits.caller_rate()),
             callers: Quotas::default(),
             agreements: Quotas::default(),
             stream_slots: StreamSlots::default(),
             request_bytes: Share::new(Class::RequestBytes, most(Class::RequestBytes)),
         }
+    }
+
+    /// Changes all limits but the number of threads.
+    pub fn set_limits(&self, limits: AdmissionLimits, writes_waiting_max: usize) {
+        for (class, share) in Class::ALL.into_iter().zip(&self.shares) {
+            share.set_limit(limits.most(class, writes_waiting_max));
+        }
+        self.partner_writes.set_limit(limits.most(Class::PartnerWrite, writes_waiting_max));
+        self.national.turns.iter().chain(&self.partners.turns).for_each(|it| it.set_limit(limits.searches_waiting_max));
+        self.caller_rate.store(limits.caller_rate().into());
+        limits.export();
     }
 
     /// Lets a call of a class in, until the ticket is dropped.
@@ -260,7 +284,7 @@ impl Admission {
     /// # Errors
     /// How long to wait.
     pub(crate) fn count_or_wait(&self, caller: CallerKey, calls: u32, now: Now) -> Result<(), Duration> {
-        self.callers.spend(&caller, self.caller_rate, calls, now)
+        self.callers.spend(&caller, **self.caller_rate.load(), calls, now)
     }
 
     /// Counts calls under an agreement.

@@ -11,6 +11,7 @@ use super::{Account, Class, account::Ledger, overloaded};
 use crate::errors::ApiResult;
 
 struct Counts {
+    most: usize,
     ledger: Ledger,
     /// How long a call is under way, smoothed, in seconds.
     stay_s: f64,
@@ -22,7 +23,6 @@ struct Counts {
 #[derive(Clone)]
 pub(crate) struct Share {
     class: Class,
-    most: usize,
     counts: Arc<Mutex<Counts>>,
 }
 
@@ -47,8 +47,13 @@ impl Share {
             Class::RequestBytes => metrics::gauge!(metric::REQUEST_BYTES),
             _ => metrics::gauge!(metric::UNDER_WAY, "class" => class.name()),
         };
-        let counts = Counts { ledger: Ledger::default(), stay_s: 0.0, gauge };
-        Self { class, most, counts: Arc::new(Mutex::new(counts)) }
+        let counts = Counts { most, ledger: Ledger::default(), stay_s: 0.0, gauge };
+        Self { class, counts: Arc::new(Mutex::new(counts)) }
+    }
+
+    /// Calls in flight above a lower limit go on.
+    pub fn set_limit(&self, most: usize) {
+        self.counts.lock().most = most;
     }
 
     pub fn under_way(&self) -> usize {
@@ -60,7 +65,8 @@ impl Share {
     }
 
     pub fn should_yield(&self, caller: Account) -> bool {
-        self.counts.lock().ledger.should_yield(caller, self.most)
+        let counts = self.counts.lock();
+        counts.ledger.should_yield(caller, counts.most)
     }
 
     /// One more, until the ticket is dropped.
@@ -74,14 +80,14 @@ impl Share {
     /// [`Share::enter`] for a request that counts as `weight`, which is at least 1.
     pub fn enter_weighted(&self, caller: Account, weight: usize) -> ApiResult<Ticket> {
         let mut counts = self.counts.lock();
-        let ledger = &counts.ledger;
+        let (ledger, most) = (&counts.ledger, counts.most);
         let has_share = if caller.is_partner() {
-            ledger.admits_partner(caller, 2 * self.most)
+            ledger.admits_partner(caller, 2 * most)
         } else {
-            ledger.national < self.most
-                || ledger.national < 2 * self.most && {
+            ledger.national < most
+                || ledger.national < 2 * most && {
                     let own = ledger.held(caller);
-                    own < (self.most / (ledger.national_callers() + usize::from(own == 0))).max(1)
+                    own < (most / (ledger.national_callers() + usize::from(own == 0))).max(1)
                 }
         };
         if !has_share {

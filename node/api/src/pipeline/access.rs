@@ -38,6 +38,9 @@ pub trait AccessBackend: Send + Sync {
     /// Why this node admits nobody as this caller.
     fn out_of_bounds(&self, caller: &pb::AddedCaller) -> Option<String>;
 
+    /// See `pb::AddedCallers::in_files`.
+    fn in_files(&self) -> Vec<pb::AddedCaller>;
+
     /// The effect of replacing the stored policy `before`.
     fn check_officer_policy(
         &self,

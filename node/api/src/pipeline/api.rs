@@ -97,6 +97,8 @@ type MaintenanceSlot = OnceLock<Arc<dyn alert_runtime::backend::MaintenanceBacke
 
 struct Inner {
     parts: ApiParts,
+    /// They start as those of `parts`.
+    options: arc_swap::ArcSwap<ApiOptions>,
     caches: Caches,
     maintenance: MaintenanceSlot,
     officer_policy: OnceLock<Arc<dyn OfficerPolicy>>,
@@ -127,6 +129,7 @@ impl Api {
         let admission = Admission::new(parts.options.admission, writes_waiting_max);
         let inner = Inner {
             connections: Places::new(parts.options.connections_max),
+            options: arc_swap::ArcSwap::from_pointee(parts.options),
             parts,
             caches: Caches::default(),
             reservations: Reservations::default(),
@@ -231,7 +234,16 @@ impl Api {
     }
 
     pub(crate) fn options(&self) -> ApiOptions {
-        self.inner.parts.options
+        **self.inner.options.load()
+    }
+
+    /// Puts other limits and another policy into force. An open connection keeps its limit of calls.
+    pub fn set_settings(&self, limits: &LimitsSection, policy: &PolicySection) {
+        let ApiOptions { connection_age, has_audit_archive, .. } = self.options();
+        let options = ApiOptions { connection_age, has_audit_archive, ..ApiOptions::of(limits, policy) };
+        self.inner.admission.set_limits(options.admission, limits.writes_waiting_max as usize);
+        self.inner.connections.set_limit(options.connections_max);
+        self.inner.options.store(options.into());
     }
 
     pub fn admission(&self) -> &Admission {

@@ -452,8 +452,7 @@ impl Api {
             at_ms: self.host().clock.wall_ms(),
             caller: call.caller().clone(),
             certificate_serial: call.peer.certificate_serial.clone(),
-            // It describes the caller's release, and is no part of the audit format.
-            context: pb::CallContext { keeps_notices: false, ..call.context.message.clone() },
+            context: call.context.for_audit().into_owned(),
             operation: call.operation.name,
             asked: call.asked_for_audit.as_ref().unwrap_or(&call.asked).clone(),
             disclosed,

@@ -25,6 +25,15 @@ pub struct Context {
 }
 
 impl Context {
+    /// Without `keeps_notices`, which describes the caller's release and is no part of the audit format.
+    pub fn for_audit(&self) -> std::borrow::Cow<'_, pb::CallContext> {
+        let mut message = std::borrow::Cow::Borrowed(&self.message);
+        if message.keeps_notices {
+            message.to_mut().keeps_notices = false;
+        }
+        message
+    }
+
     /// Checks `context` for `caller` and `operation`, and takes it if it is valid.
     pub fn check(operation: &Operation, caller: &Caller, context: &mut Option<pb::CallContext>) -> ApiResult<Self> {
         let Some(message) = context else {

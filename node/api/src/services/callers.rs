@@ -6,6 +6,7 @@ use alert_core::{
     alert::Caller,
     pb,
     state::{
+        LAYOUT_LEVEL,
         callers::{read_callers, read_officer_policy, read_removed_callers, read_version},
         command::{Command, Rejection},
     },
@@ -53,6 +54,9 @@ impl Api {
         let (edit, name) = edit.zip(name).ok_or_else(|| ApiError::field("edit.caller", "REQUIRED", "is required"))?;
         if edit.encoded_len() > EDIT_BYTES_MAX {
             return Err(ApiError::field("edit", "TOO_LONG", format!("must be at most {EDIT_BYTES_MAX} bytes")));
+        }
+        if edit.caller.as_ref().is_some_and(|it| it.is_described) {
+            here.require_level(LAYOUT_LEVEL)?;
         }
         let (view, cluster_id) = (&*here.handle.view, &self.store().cluster().cluster_id);
         let callers = &read_callers(view)?;
@@ -128,6 +132,7 @@ impl Operate for pb::ListCallersRequest {
             callers,
             version: read_version(&*reading.handle.view)?,
             enforced_version: access.enforced_version(),
+            in_files: access.in_files(),
             answer: Some(api.disclose(call, &reading, Vec::new()).await?),
         })
     }

@@ -61,6 +61,12 @@ delegate! {
     RemoveRequest = |admin, node, deadline| admin.remove(node.node_id, deadline).await;
     TransferLeaderRequest = |admin, to, deadline| admin.transfer_leader(to.to_node_id, deadline).await;
     SetTimeRequest = |admin, _, deadline| admin.set_time(deadline).await;
+    PreviewLayoutRequest = |admin, asked, deadline| {
+        admin.apply_layout(asked.layout.unwrap_or_default(), None, deadline).await
+    };
+    ApplyLayoutRequest = |admin, asked, deadline| {
+        admin.apply_layout(asked.layout.unwrap_or_default(), Some(asked.expected_changes), deadline).await
+    };
     TriggerSnapshotRequest = |admin, _, deadline| admin.trigger_snapshot(deadline).await;
     MayStopRequest = |admin, node, _| admin.may_stop(node.node_id).await;
     MayStopTogetherRequest = |admin, nodes, _| admin.may_stop_together(nodes).await;

@@ -273,7 +273,7 @@ impl<To: Send + 'static> Group<To> {
             let Search { encoded, context, officer, state, .. } = &searches[*at];
             state.is_audited.store(true, Relaxed);
             let entry = GroupEntry {
-                context: context.message.encode_to_vec(),
+                context: context.for_audit().encode_to_vec(),
                 asked: encoded.clone(),
                 disclosed: found.disclosed.clone(),
                 attempt: 0,

@@ -3,12 +3,16 @@
 use std::collections::BTreeMap;
 
 use alert_core::{
-    alert::time::{field_ms, from_ms},
+    alert::{
+        Role,
+        time::{field_ms, from_ms},
+    },
     pb,
     state::{
-        View,
+        DAY_MS, LAYOUT_LEVEL, Meta, View,
         command::Command,
         findings,
+        leases::{self, Lease, Target, read_leases},
         sites::{REPORTS_MAX, Report, SiteCommand, read_reports, read_sites},
     },
 };
@@ -16,15 +20,20 @@ use alert_proto::OlderData;
 
 use super::findings::sees_doubts;
 use crate::{
-    errors::{ApiError, ApiResult},
-    pipeline::{api::Api, call::Call, unary::Operate},
+    errors::{ApiError, ApiResult, ErrorCode},
+    pipeline::{api::Api, call::Call, read::Reading, redact::short_text, unary::Operate},
 };
 
+const LEASE_MAX_MS: u64 = 30 * DAY_MS;
+
 impl Api {
-    fn sites(&self, view: &dyn View) -> ApiResult<pb::Sites> {
+    fn sites(&self, call: &Call, view: &dyn View) -> ApiResult<pb::Sites> {
         let (stored, members) = (read_sites(view)?, self.store().topology().nodes);
         let limited = stored.max_age_s.keys().filter(|site| stored.max_age(site).is_some());
-        let names = members.iter().map(|it| &it.data_centre).chain(limited).chain(&stored.drained);
+        let now_ms = Meta::read(view)?.time_ms.max(self.host().clock.wall_ms());
+        let leases = Vec::from_iter(read_leases(view, now_ms)?.iter().map(Lease::to_proto));
+        let drained = || leases.iter().map(|it| &it.site).filter(|it| !it.is_empty());
+        let names = members.iter().map(|it| &it.data_centre).chain(limited).chain(drained());
         let site = |name: &String| {
             let here = |votes| {
                 members
@@ -38,7 +47,7 @@ impl Api {
                 voters: here(true),
                 read_replicas: here(false),
                 max_age_s: stored.max_age_s.get(name).copied().unwrap_or(0),
-                drained: stored.drained.contains(name),
+                drained: drained().any(|it| it == name),
             }
         };
         let sites = BTreeMap::from_iter(names.map(|name| (name, site(name)))).into_values().collect();
@@ -60,26 +69,29 @@ impl Api {
         }
         unchecked.sort_by_key(|it| field_ms(&it.reported_at));
         unchecked.drain(..unchecked.len().saturating_sub(REPORTS_MAX));
-        Ok(pb::Sites { answer: None, sites, unchecked })
+        let leases = if call.caller().role == Role::Operator { leases } else { Vec::new() };
+        Ok(pb::Sites { answer: None, sites, unchecked, leases })
     }
 
-    /// Changes the site with this name, as `judge` says. It gets all sites.
+    fn check_site(&self, call: &Call, here: &Reading, name: &str) -> ApiResult<()> {
+        let known = Vec::from_iter(self.sites(call, &*here.handle.view)?.sites.into_iter().map(|it| it.name));
+        if known.iter().any(|it| it == name) {
+            return Ok(());
+        }
+        let message = format!("no member is at this site; the sites are: {}", known.join(", "));
+        Err(ApiError::field("site", "INVALID", message))
+    }
+
+    /// Proposes the command that `judge` makes, and returns all sites.
     async fn change_site(
         &self,
         call: &Call,
-        name: &str,
-        judge: impl FnOnce(&[pb::Site]) -> ApiResult<SiteCommand>,
+        judge: impl FnOnce(&Reading) -> ApiResult<Command>,
     ) -> ApiResult<pb::Sites> {
         let here = self.here(call).await?;
-        let sites = self.sites(&*here.handle.view)?.sites;
-        let judged = if sites.iter().any(|it| it.name == name) {
-            judge(&sites).map(|command| (Command::Site(command.into()), Vec::new()))
-        } else {
-            let known = Vec::from_iter(sites.iter().map(|it| it.name.as_str())).join(", ");
-            Err(ApiError::field("site", "INVALID", format!("no member is at this site; the sites are: {known}")))
-        };
+        let judged = judge(&here).map(|command| (command, Vec::new()));
         let (done, _) = self.propose_judged(call, &here, judged).await?;
-        let sites = self.sites(&*self.applied_here(call).await?)?;
+        let sites = self.sites(call, &*self.applied_here(call).await?)?;
         Ok(pb::Sites { answer: Some(self.written(call, &done).await?), ..sites })
     }
 }
@@ -87,7 +99,7 @@ impl Api {
 impl Operate for pb::ListSitesRequest {
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
         let reading = api.reading(call, self.read.as_ref()).await?;
-        let mut sites = api.sites(&*reading.handle.view)?;
+        let mut sites = api.sites(call, &*reading.handle.view)?;
         if !sees_doubts(call.caller().role) {
             sites.unchecked.clear();
         }
@@ -106,22 +118,62 @@ impl Operate for pb::PutMaxAgeRequest {
             ));
         }
         let command = SiteCommand::PutMaxAge { site: self.site.clone(), max_age_s: self.max_age_s };
-        api.change_site(call, &self.site, |_| Ok(command)).await
+        api.change_site(call, |here| api.check_site(call, here, &self.site).map(|()| Command::Site(command.into())))
+            .await
     }
 }
 
 impl Operate for pb::DrainSiteRequest {
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        let judge = |sites: &[pb::Site]| {
-            if !self.undo && !sites.iter().any(|it| it.name != self.site && !it.drained && !it.voters.is_empty()) {
-                return Err(ApiError::field(
-                    "site",
-                    "INVALID",
-                    "no other site could lead: each is drained, or has no voter",
-                ));
+        api.change_site(call, |here| api.judge_drain(call, here, self)).await
+    }
+}
+
+impl Api {
+    fn judge_drain(&self, call: &Call, here: &Reading, asked: &pb::DrainSiteRequest) -> ApiResult<Command> {
+        let (members, now_ms) = (self.store().topology().nodes, here.now_ms);
+        let open = read_leases(&*here.handle.view, now_ms)?;
+        let target = if asked.node.is_empty() {
+            self.check_site(call, here, &asked.site)?;
+            Target::Site(asked.site.clone())
+        } else {
+            here.require_level(LAYOUT_LEVEL)?;
+            let target = Target::Node(asked.node.clone());
+            let is_known = members.iter().any(|it| it.name == asked.node) || open.iter().any(|it| it.target == target);
+            if !is_known || !asked.site.is_empty() {
+                return Err(ApiError::field("node", "INVALID", "give either a site or the name of a member"));
             }
-            Ok(SiteCommand::Drain { site: self.site.clone(), undo: self.undo })
+            target
         };
-        api.change_site(call, &self.site, judge).await
+        let duration_ms = if asked.duration_s == 0 { leases::DEFAULT_MS } else { u64::from(asked.duration_s) * 1000 };
+        if duration_ms > LEASE_MAX_MS {
+            return Err(ApiError::field("duration_s", "OUT_OF_RANGE", "a lease lasts at most 30 days"));
+        }
+        let (covered, others): (Vec<_>, Vec<_>) =
+            members.iter().filter(|it| it.voter).partition(|it| target.covers(&it.name, &it.data_centre));
+        let (system, officer) = (&call.caller().system, &call.context.message.officer_ref);
+        let lease = Lease {
+            target,
+            has_voters: !covered.is_empty(),
+            holder: if system == officer { system.clone() } else { format!("{system} ({officer})") },
+            reason: short_text("reason", &asked.reason)?,
+            since_ms: now_ms,
+            until_ms: now_ms + duration_ms,
+        };
+        if !asked.undo {
+            if let Some(other) = open.iter().find(|it| it.excludes(&lease)) {
+                let (other, name) = (other.to_proto().describe(), other.target.name());
+                let message = format!("{other}; wait, or have its holder run 'alertctl cluster undrain {name}'");
+                return Err(ApiError::new(ErrorCode::AdminRefused, message));
+            }
+            if others.is_empty() {
+                return Err(ApiError::field("site", "INVALID", "no other site could lead, because none has a voter"));
+            }
+        }
+        Ok(match here.has_level(LAYOUT_LEVEL)? {
+            false => Command::Site(SiteCommand::Drain { site: asked.site.clone(), undo: asked.undo }.into()),
+            true if asked.undo => Command::EndLease(lease.target),
+            true => Command::TakeLease(lease.into()),
+        })
     }
 }

@@ -235,6 +235,10 @@ macro_rules! operation_table {
                 TransferLeader(TransferLeaderRequest) -> TransferLeaderResponse = administer,
                     "transfer-leader", KeyedWrite, OPERATOR;
                 SetTime(SetTimeRequest) -> SetTimeResponse = administer, "set-time", KeyedWrite, OPERATOR [announced];
+                PreviewLayout(PreviewLayoutRequest) -> LayoutChanges = administer,
+                    "preview-layout", BoundedRead, OPERATOR;
+                ApplyLayout(ApplyLayoutRequest) -> LayoutChanges = administer,
+                    "apply-layout", KeyedWrite, OPERATOR [announced];
                 TriggerSnapshot(TriggerSnapshotRequest) -> TriggerSnapshotResponse = administer,
                     "trigger-snapshot", KeyedWrite, OPERATOR;
             }

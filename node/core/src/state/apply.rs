@@ -121,6 +121,10 @@ fn execute_without_rules(writer: &mut Writer<'_>, proposal: &Proposal) -> Option
         Command::ConfirmHash { mark } => hash_check::confirm(writer, *mark),
         Command::SetTime { to_ms } => set_time(writer, *to_ms),
         Command::BarRejoin { node_id } => super::revocations::bar(writer, *node_id),
+        Command::Layout(edit) => super::layout::edit(writer, (**edit).clone()),
+        Command::TakeLease(lease) => super::leases::take(writer, (**lease).clone()),
+        Command::EndLease(target) => super::leases::end(writer, target),
+        Command::NoteCertificates { admitted, refused } => super::caller_certificates::note(writer, admitted, refused),
         Command::NoteStore { location, id } => super::stores::note(writer, location, id),
         Command::RetireAudit { before_ms } => audit::retire(writer, proposal.caller.as_ref(), *before_ms),
         Command::PutSource { system, sync, max_age_ms } => {
@@ -216,6 +220,10 @@ fn execute(step: &mut Context<'_, '_>, command: Command, position: Option<LinePo
         | Command::RetireAudit { .. }
         | Command::NoteStore { .. }
         | Command::BarRejoin { .. }
+        | Command::Layout(_)
+        | Command::TakeLease(_)
+        | Command::EndLease(_)
+        | Command::NoteCertificates { .. }
         | Command::PutSource { .. }
         | Command::PutSourceGap { .. }
         | Command::NoteSync { .. }

@@ -265,6 +265,14 @@ pub enum Command {
     /// Marks these notices on a hit as read, and may add an encoded `pb::HitMessage`. Without `reads_covert`, their
     /// covert differences stay unread. Feature version 6.
     AcknowledgeNotices { id: AlertId, notice_ids: Vec<u64>, message: Option<Vec<u8>>, reads_covert: bool },
+    /// Changes the intended machines. It replaces `BarRejoin` and `SiteCommand::Demote` from feature version 6.
+    Layout(Box<super::layout::LayoutEdit>),
+    /// Takes or renews a maintenance lease. It replaces `SiteCommand::Drain` from feature version 6.
+    TakeLease(Box<super::leases::Lease>),
+    /// Feature version 6.
+    EndLease(super::leases::Target),
+    /// Updates the list of callers' certificates. Feature version 6.
+    NoteCertificates { admitted: Vec<super::caller_certificates::CallerCertificate>, refused: Vec<[u8; 32]> },
 }
 
 /// See `pb::SyncStep`.

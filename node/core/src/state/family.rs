@@ -400,6 +400,12 @@ pub(super) const STORE_ID: &[u8] = b"backup store/";
 pub(super) const SUBMITTERS: &[u8] = b"verified submitters/";
 /// In `Rules`: the Raft ids of the removed members that must not rejoin, as one value.
 pub(super) const BARRED: &[u8] = b"barred members";
+/// In `Rules`: the machines and their settings. It replaces [`BARRED`].
+pub(super) const LAYOUT: &[u8] = b"layout";
+/// In `Rules`: the maintenance leases, as one value.
+pub(super) const LEASES: &[u8] = b"leases";
+/// In `Rules`, before the hash of a holder: its latest certificate.
+pub(super) const CALLER_CERTIFICATES: &[u8] = b"latest certificate/";
 
 /// In `Rules`: the alert at which the migration of decisions continues; absent = done.
 pub(super) const UNBOUND_DECISIONS: &[u8] = b"unbound decisions";

@@ -79,6 +79,10 @@ pub const DIFFERENCES_LEVEL: u32 = 6;
 pub const FINDINGS_LEVEL: u32 = 6;
 /// The feature version that introduced lists under watch.
 pub const LIST_WATCH_LEVEL: u32 = 6;
+/// The feature version that introduced the layout, leases and the list of callers' certificates.
+pub const LAYOUT_LEVEL: u32 = 6;
+/// A node saves the id of its machine with the age of its state.
+pub const MACHINE_ID_LEVEL: u32 = 6;
 /// A node saves its events in a file.
 pub const SAVED_EVENTS_LEVEL: u32 = 6;
 
@@ -174,6 +178,7 @@ impl Command {
                 SiteCommand::ReportFinding { .. } | SiteCommand::CloseFinding { .. } => FINDINGS_LEVEL,
             },
             Self::AcknowledgeNotices { .. } => DIFFERENCES_LEVEL,
+            Self::Layout(_) | Self::TakeLease(_) | Self::EndLease(_) | Self::NoteCertificates { .. } => LAYOUT_LEVEL,
             Self::AcknowledgeWarnings { .. } => WARNINGS_LEVEL,
             Self::Prepared { .. } | Self::Group { .. } => GROUPS_LEVEL,
             Self::AcceptAuditGap { .. } | Self::NameOfficer { .. } => AUDIT_REVIEW_LEVEL,
@@ -216,6 +221,9 @@ pub(super) fn enable(writer: &mut Writer<'_>, level: u32) -> Applied {
     if before < REGISTER_LEVEL && level >= REGISTER_LEVEL {
         super::register::migration::begin(writer)?;
         super::audit_review::date_names(writer)?;
+    }
+    if before < LAYOUT_LEVEL && level >= LAYOUT_LEVEL {
+        super::leases::migrate(writer)?;
     }
     Ok(writer.done_without_id(Outcome::Changed))
 }

@@ -11,6 +11,7 @@ mod apply;
 pub mod approval;
 mod audit;
 pub mod audit_review;
+pub mod caller_certificates;
 pub mod callers;
 pub mod catalogue;
 pub mod command;
@@ -26,6 +27,8 @@ pub mod findings;
 mod hash_check;
 mod held;
 mod indexing;
+pub mod layout;
+pub mod leases;
 mod level;
 mod loss;
 mod meta;
@@ -82,9 +85,9 @@ pub use hash_check::{Divergence, HashMark, is_hash_in_doubt, read_divergence, re
 pub use indexing::{IndexBuild, IndexWork, index_families, index_work, normaliser_in_force};
 pub use level::{
     AGREEMENT_DUTIES_LEVEL, APPROVAL_LEVEL, AUDIT_GROUPS_LEVEL, AUDIT_REVIEW_LEVEL, CALLERS_LEVEL, CLUSTER_QUOTA_LEVEL,
-    COMMAND_LEVEL, DIFFERENCES_LEVEL, EXCHANGE_LEVEL, FINDINGS_LEVEL, FLOOR_LEVEL, LIST_WATCH_LEVEL, OUTBOX_LEVEL,
-    OWNERS_RECORD_LEVEL, REGISTER_LEVEL, RESTRICTIONS_LEVEL, REVERT_LEVEL, RUNS_LEVEL, SAVED_EVENTS_LEVEL, SITES_LEVEL,
-    SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL, WARNINGS_LEVEL, read_command_level,
+    COMMAND_LEVEL, DIFFERENCES_LEVEL, EXCHANGE_LEVEL, FINDINGS_LEVEL, FLOOR_LEVEL, LAYOUT_LEVEL, LIST_WATCH_LEVEL,
+    MACHINE_ID_LEVEL, OUTBOX_LEVEL, OWNERS_RECORD_LEVEL, REGISTER_LEVEL, RESTRICTIONS_LEVEL, REVERT_LEVEL, RUNS_LEVEL,
+    SAVED_EVENTS_LEVEL, SITES_LEVEL, SOURCE_GAPS_LEVEL, SOURCE_RECORDS_LEVEL, WARNINGS_LEVEL, read_command_level,
 };
 pub use loss::{Loss, has_changed_after, read_loss};
 pub use meta::Meta;

@@ -8,8 +8,8 @@ use std::{
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Caches, FINDINGS_LEVEL, View, ViewError, Write,
-    command::Outcome,
+    Caches, FINDINGS_LEVEL, LAYOUT_LEVEL, View, ViewError, Write,
+    command::{Outcome, Rejection},
     commands::hits,
     context::{Applied, Context},
     exchange::read,
@@ -30,9 +30,9 @@ pub const REPORTS_MAX: usize = 100;
 pub enum SiteCommand {
     /// See `pb::PutMaxAgeRequest`.
     PutMaxAge { site: String, max_age_s: u32 },
-    /// See `pb::DrainSiteRequest`.
+    /// See `pb::DrainSiteRequest`. Only for feature version 5.
     Drain { site: String, undo: bool },
-    /// Records that only an operator may give this member a vote again.
+    /// Records that only an operator may give this member a vote again. Only for feature version 5.
     Demote { node_id: u64 },
     /// Stores an encoded `pb::Hit` that a second check has found, for the caller of the search. Only for feature version 5.
     ReportRecheck { id: AlertId, hit: Vec<u8>, was_shown: bool },
@@ -48,7 +48,8 @@ pub enum SiteCommand {
 pub struct Sites {
     /// By site. A site keeps its entry, with 0, after its limit is removed: its nodes may have searches to check.
     pub max_age_s: BTreeMap<String, u32>,
-    pub drained: BTreeSet<String>,
+    /// Like the next field, it is empty from feature version 6.
+    pub(super) drained: BTreeSet<String>,
     /// Raft ids.
     pub demoted: BTreeSet<u64>,
 }
@@ -95,6 +96,10 @@ pub(super) fn execute(step: &mut Context<'_, '_>, command: SiteCommand) -> Appli
     match command {
         SiteCommand::PutMaxAge { site, max_age_s: 0 } if !sites.has_had_max_age(&site) => {}
         SiteCommand::PutMaxAge { site, max_age_s } => drop(sites.max_age_s.insert(site, max_age_s)),
+        // The upgrade was finalised meanwhile, so the leader must ask for a lease.
+        SiteCommand::Drain { .. } if read_command_level(step.writer.view())? >= LAYOUT_LEVEL => {
+            return Err(Rejection::RulesChanged.into());
+        }
         SiteCommand::Drain { site, undo: true } => drop(sites.drained.remove(&site)),
         SiteCommand::Drain { site, undo: false } => drop(sites.drained.insert(site)),
         SiteCommand::Demote { node_id } => drop(sites.demoted.insert(node_id)),

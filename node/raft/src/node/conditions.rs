@@ -1,10 +1,16 @@
 //! Detects the conditions of consensus.
 
-use std::time::Duration;
+use std::{collections::BTreeSet, time::Duration};
 
+use alert_cluster_config::identity::first_id;
 use alert_core::{
     mutants::Mutant,
-    state::{is_hash_in_doubt, read_loss, sites::read_sites},
+    state::{
+        is_hash_in_doubt,
+        layout::{Role, read_layout},
+        read_loss,
+        sites::read_sites,
+    },
 };
 use alert_runtime::{backend::Store, health::Condition, limits::CUT_OFF_AFTER};
 use futures::FutureExt;
@@ -16,8 +22,7 @@ use super::RaftNode;
 const SKEW_MAX_MS: u64 = 1000;
 
 impl RaftNode {
-    /// `serves_without_quorum`: the policy lets a cut-off node answer some callers.
-    pub fn detect_conditions(&self, serves_without_quorum: bool) {
+    pub fn detect_conditions(&self) {
         let (health, peers, membership) = (self.health(), self.peers(), self.view().membership());
         // A diverged node must live until it has marked its disk and reported its loss.
         if let Some(fault) = self.fault().filter(|_| !health.is_raised(Condition::LogDiverged)) {
@@ -26,13 +31,7 @@ impl RaftNode {
         let configs = membership.membership().get_joint_config();
         let votes = configs.iter().all(|voters| voters.contains(&self.id()));
         let waits = !votes && self.hello().advertisements.own().is_some_and(|own| own.wants_vote);
-        let is_demoted = || {
-            self.storage()
-                .state
-                .read()
-                .is_ok_and(|view| read_sites(&view).is_ok_and(|it| it.demoted.contains(&self.id())))
-        };
-        let waits = waits && !is_demoted() && !Mutant::ReadyBeforeVoting.is_planted();
+        let waits = waits && !self.is_demoted().unwrap_or(false) && !Mutant::ReadyBeforeVoting.is_planted();
         health.set(Condition::AwaitsPromotion, waits.then_some("this node was added as a voter, but does not vote"));
 
         let (leader, term) = (self.view().leader_id(), self.0.raft.metrics().borrow_watched().current_term);
@@ -50,7 +49,7 @@ impl RaftNode {
         let is_in_doubt = self.storage().state.read().is_ok_and(|view| is_hash_in_doubt(&view).unwrap_or(true));
         health.set(Condition::StateInDoubt, is_in_doubt.then_some("no read is complete while the state hashes differ"));
         let cut_off = match self.state_age() {
-            Some(age) if serves_without_quorum || age < CUT_OFF_AFTER => None,
+            Some(age) if self.serves_without_quorum() || age < CUT_OFF_AFTER => None,
             Some(age) => Some(format!("no quorum has confirmed this node's state for {} s", age.as_secs())),
             None => Some("no quorum has confirmed this node's state yet".into()),
         };
@@ -69,10 +68,13 @@ impl RaftNode {
         let stall =
             |time: Duration| format!("nothing has committed for {} s: no quorum receives entries", time.as_secs());
         health.set(Condition::CommitsStalled, self.commits_stalled_for().map(stall));
-        let blocked =
-            Vec::from_iter(self.0.delivery.blocked().into_iter().map(|id| format!("node {id}"))).join(" and ");
-        let dropped = format!("they do not reach {blocked}, so this node should not lead; check the path's MTU");
-        health.set(Condition::LargeMessagesDropped, (!blocked.is_empty()).then_some(dropped));
+        let listed = |ids: BTreeSet<u64>| {
+            (!ids.is_empty()).then(|| Vec::from_iter(ids.into_iter().map(|id| format!("node {id}"))).join(" and "))
+        };
+        let dropped = |nodes| format!("they do not reach {nodes}, so this node should not lead; check the path's MTU");
+        health.set(Condition::LargeMessagesDropped, listed(peers.blocked()).map(dropped));
+        let lost = |nodes| format!("many pings to {nodes} are late, so this node should not lead; check that link");
+        health.set(Condition::PacketsLost, listed(self.links().lossy).map(lost));
 
         let link = |id| match self.0.delivery.starves(id) {
             true => (id, true, "it receives heartbeats, but no entries; the link may drop large packets".into()),
@@ -85,6 +87,15 @@ impl RaftNode {
         let skew =
             |(id, ms): (u64, i64)| (id, ms.unsigned_abs() >= SKEW_MAX_MS, format!("{ms} ms ahead of this node's"));
         health.report_members(Condition::ClockSkew, self.0.clocks.skews_ms().into_iter().map(skew).collect());
+    }
+
+    /// True if this node's state says that it should not vote.
+    fn is_demoted(&self) -> Option<bool> {
+        let view = self.storage().state.read().ok()?;
+        Some(match read_layout(&view).ok()? {
+            Some(layout) => layout.machine(first_id(self.id()), &self.options().node.name)?.role != Role::Voter,
+            None => read_sites(&view).ok()?.demoted.contains(&self.id()),
+        })
     }
 
     /// True if this node's log or a member says that it was removed.

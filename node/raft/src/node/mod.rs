@@ -66,6 +66,7 @@ pub(super) struct Inner {
     pub(super) transfers: Transfers,
     pub(super) snapshots: SnapshotReceiver,
     shipped: Arc<AtomicU64>,
+    serves_without_quorum: std::sync::atomic::AtomicBool,
     ready: watch::Sender<bool>,
     applied: watch::Sender<Applied>,
 }
@@ -98,6 +99,22 @@ impl RaftNode {
     /// Keeps the log after `index`, as far as its bounds of size and age allow.
     pub fn keep_log_after(&self, index: u64) {
         self.0.shipped.store(index, Ordering::Relaxed);
+    }
+
+    /// Puts other limits and another policy into force.
+    pub fn set_settings(&self, settings: &alert_cluster_config::node::LiveSettings) {
+        self.0.proposer.set_queue_limit(settings.limits.writes_waiting_max as usize);
+        self.0.cluster.time_guard().set_bounds((&settings.policy).into());
+        self.set_serves_without_quorum(settings.policy.local_without_quorum);
+    }
+
+    /// True if the policy lets a cut-off node answer some callers.
+    pub fn serves_without_quorum(&self) -> bool {
+        self.0.serves_without_quorum.load(Ordering::Relaxed)
+    }
+
+    pub fn set_serves_without_quorum(&self, serves: bool) {
+        self.0.serves_without_quorum.store(serves, Ordering::Relaxed);
     }
 
     /// Counters of the log.

@@ -197,6 +197,7 @@ impl RaftNode {
         let node = Self(Arc::new(Inner {
             snapshots: snapshots_in,
             shipped: policy.shipped.clone(),
+            serves_without_quorum: false.into(),
             options,
             storage,
             hello: hello.clone(),
@@ -226,7 +227,7 @@ impl RaftNode {
         finishing("applied state").spawn(node.clone().publish(stopping));
         task("failure detector").spawn(detector.run(cluster, raft.clone(), peers, delivery, timings));
         task("delivery").repeat(&node, crate::delivery::Watch::default());
-        task("large messages").repeat(&node, crate::delivery::Probe);
+        task("large messages").repeat(&node, crate::delivery::Probe::default());
         task("reconnected peers").spawn(reset_backoffs(raft, peers_up));
         task("snapshots").repeat(&(), policy);
         task("joint consensus").while_leading().repeat(&(), changes);

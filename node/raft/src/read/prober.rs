@@ -12,7 +12,11 @@ use super::{
 use crate::{
     Consensus,
     leadership::ClusterView,
-    transport::{clocks::VoterClocks, peers::Peers, wire},
+    transport::{
+        clocks::VoterClocks,
+        peers::{ConnectionKind, Peers},
+        wire,
+    },
 };
 
 /// Asks consensus.
@@ -57,7 +61,8 @@ impl RaftProber {
 
     async fn ask(&self, leader: NodeId, patience: Duration) -> Result<u64, String> {
         let wall_clock_ms = self.clocks.own_ms();
-        let mut client = self.peers.client(leader, patience).await?;
+        let connection = self.peers.connection(leader, ConnectionKind::Control, patience).await;
+        let mut client = connection.map_err(|error| error.to_string())?.client();
         let asked = wire::ReadIndexAsked { patience_ms: patience.as_millis() as u64, wall_clock_ms };
         let mut frame = self.cluster.low_disks.request(wire::frame(&asked));
         confirm::add_term(&self.raft, frame.metadata_mut()).await;

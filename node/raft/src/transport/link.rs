@@ -42,8 +42,11 @@ pub struct Measured {
 pub struct Links {
     /// A connection is down, or pings get no answer.
     pub disconnected: BTreeSet<u64>,
-    /// They got no entries when this node led, and no large message has reached them since.
+    /// Entries or forwarded calls to them have stalled, and no large message has reached them since.
     pub starved: BTreeSet<u64>,
+    /// Many packets are lost. It has a header of its own, which release 0.5.0 ignores.
+    #[serde(skip)]
+    pub lossy: BTreeSet<u64>,
 }
 
 impl Links {
@@ -62,6 +65,9 @@ pub(super) struct Heard {
 
 /// The header of a pong that carries [`Links`].
 pub(crate) const LINKS_HEADER: &str = "alertstore-links-bin";
+
+/// The header of a pong that carries [`Links::lossy`].
+pub(crate) const LOSSY_HEADER: &str = "alertstore-lossy-bin";
 
 /// The header of a pong that carries `Measured::awaits_recheck`.
 pub(crate) const RECHECK_HEADER: &str = "alertstore-recheck-bin";
@@ -102,19 +108,24 @@ pub(super) async fn ping_once(client: &mut PeerLinkServiceClient<Channel>) -> Op
         wants_to_stop: wire::header(&headers, STOP_HEADER) == Some(true),
         awaits_recheck: wire::header(&headers, RECHECK_HEADER) == Some(true),
     };
-    Some((pong, Heard { at: Instant::now(), measured, links: wire::header(&headers, LINKS_HEADER) }))
+    let lossy = wire::header(&headers, LOSSY_HEADER).unwrap_or_default();
+    let links = wire::header(&headers, LINKS_HEADER).map(|links| Links { lossy, ..links });
+    Some((pong, Heard { at: Instant::now(), measured, links }))
 }
 
-/// Pings the peer until dropped, and publishes the results in `heard` and `held`.
+/// Pings the peer until dropped, and publishes the results in `heard` and `held`. `note` gets each round trip, and may
+/// ask for a shorter pause.
 pub(super) async fn ping(
     mut client: PeerLinkServiceClient<Channel>,
     heard: &Mutex<Option<Heard>>,
     held: &Held,
+    note: impl Fn(Duration) -> Option<Duration>,
     interval: Duration,
 ) -> Infallible {
     let mut samples = VecDeque::new();
     loop {
         let answer = ping_once(&mut client).await;
+        let pause = answer.as_ref().and_then(|(_, now)| note(now.measured.round_trip));
         *heard.lock() = answer.map(|(pong, mut now)| {
             held.merge(pong.held);
             samples.push_front(now.measured.round_trip);
@@ -122,7 +133,7 @@ pub(super) async fn ping(
             now.measured.round_trip = median(&samples);
             now
         });
-        sleep(interval).await;
+        sleep(pause.unwrap_or(interval)).await;
     }
 }
 

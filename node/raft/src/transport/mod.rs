@@ -7,6 +7,7 @@ pub mod clocks;
 pub mod handshake;
 pub mod held;
 pub mod link;
+mod loss;
 pub mod peers;
 pub(crate) mod ports;
 pub mod visit;

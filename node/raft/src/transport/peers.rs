@@ -1,8 +1,8 @@
-//! Keeps connections open to every other member. Each peer has four, so that heartbeats never wait behind entries,
-//! entries never wait behind a snapshot, and none of them waits behind a forwarded request.
+//! Keeps connections open to every other member. Each peer has four, so that heartbeats and read indexes never wait
+//! behind entries, entries never wait behind a snapshot, and none of them waits behind a forwarded request.
 
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     future::ready,
     sync::{Arc, Mutex},
     time::Duration,
@@ -17,7 +17,7 @@ use alert_runtime::{
 };
 use alert_storage::types::{Node, NodeId};
 use arc_swap::ArcSwap;
-use futures::{FutureExt, StreamExt, future::OptionFuture, stream::FuturesUnordered};
+use futures::{FutureExt, StreamExt, TryFutureExt, future::OptionFuture, stream::FuturesUnordered};
 use http::Uri;
 use thiserror::Error;
 use tokio::{
@@ -33,6 +33,7 @@ use super::{
     link::{
         Heard, Links, Measured, Progress, Reports, {self},
     },
+    loss::Loss,
     ports,
 };
 use crate::{
@@ -40,16 +41,19 @@ use crate::{
     options::Timings,
 };
 
+/// The segment size on a path that drops large packets. Linux falls back to the same size when it probes a path's MTU.
+const SMALL_SEGMENT_BYTES: u32 = 1024;
+
 /// What a connection is for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ConnectionKind {
     /// Log entries.
     Append,
-    /// Heartbeats, votes, transfer of the leadership.
+    /// Only small messages: heartbeats, votes, read indexes and transfers of leadership.
     Control,
     /// Snapshots.
     Snapshot,
-    /// Forwarded calls and read indexes.
+    /// Forwarded calls.
     Forward,
 }
 
@@ -104,7 +108,9 @@ impl Connection {
         let measuring = async {
             match kind {
                 ConnectionKind::Control => {
-                    link::ping(self.link_client(), &state.heard, &hello.held, ping_interval).await
+                    // A port's link has no room for the pings of that measurement.
+                    let note = |time| (!hello.port_links.has(state.node_id)).then(|| state.loss.lock().note(time))?;
+                    link::ping(self.link_client(), &state.heard, &hello.held, note, ping_interval).await
                 }
                 _ => self.progress.follow(reports, &state.bytes_arrived_at).await,
             }
@@ -126,6 +132,7 @@ fn client(channel: Channel, origin: Uri) -> RaftServiceClient<Channel> {
 
 /// What the four connections to a peer share.
 struct PeerState {
+    node_id: NodeId,
     node: ArcSwap<Node>,
     last_contact: Mutex<Option<Instant>>,
     last_fault: Mutex<String>,
@@ -134,6 +141,9 @@ struct PeerState {
     bytes_arrived_at: parking_lot::Mutex<Option<Instant>>,
     /// On a port's link, the other connections wait for the control connection, and then for this.
     may_dial: tokio::sync::Mutex<()>,
+    /// See [`Peers::set_blocked`].
+    is_blocked: watch::Sender<bool>,
+    loss: parking_lot::Mutex<Loss>,
 }
 
 struct Peer {
@@ -275,6 +285,27 @@ impl Peers {
         self.peer(node_id).ok()?.state.heard.lock().as_ref()?.links.clone()
     }
 
+    /// Notes whether large packets to a peer may be dropped. While they are, its connections have small
+    /// segments. That is slower, so the link still counts as broken.
+    pub(crate) fn set_blocked(&self, node_id: NodeId, is_blocked: bool) {
+        if let Ok(peer) = self.peer(node_id) {
+            peer.state.is_blocked.send_replace(is_blocked);
+        }
+    }
+
+    /// Among the connected peers.
+    pub(crate) fn blocked(&self) -> BTreeSet<NodeId> {
+        let is_blocked = |peer: &Peer| {
+            *peer.state.is_blocked.borrow() && peer.connections[&ConnectionKind::Control].borrow().is_some()
+        };
+        let table = self.0.table.lock().expect("held in this function only");
+        table.iter().filter(|(_, peer)| is_blocked(peer)).map(|(id, _)| *id).collect()
+    }
+
+    pub(crate) fn is_lossy(&self, node_id: NodeId) -> bool {
+        self.peer(node_id).is_ok_and(|peer| peer.state.loss.lock().is_lossy())
+    }
+
     /// True if this node or the peer is a port.
     pub fn is_port_link(&self, node_id: NodeId) -> bool {
         self.0.hello.port_links.has(node_id)
@@ -343,7 +374,7 @@ impl Peers {
     /// # Errors
     /// It cannot be reached, or is refused.
     pub async fn interview(&self, node_id: NodeId, address: &str) -> Result<RaftHello, PeerError> {
-        let dialled = timeout(self.0.timings.connect_max(), self.0.dial(node_id, address.to_owned(), "")).await;
+        let dialled = timeout(self.0.timings.connect_max(), self.0.dial(node_id, address.to_owned(), "", false)).await;
         let (_, _, hello) = dialled
             .unwrap_or_else(|_| Err(timed_out(address)))
             .map_err(|reason| PeerError::Unreachable { node_id, reason })?;
@@ -362,12 +393,15 @@ impl Inner {
 
     fn start(self: &Arc<Self>, node_id: NodeId, node: &Node) -> Arc<Peer> {
         let state = Arc::new(PeerState {
+            node_id,
             node: ArcSwap::from_pointee(node.clone()),
             last_contact: Mutex::default(),
             last_fault: Mutex::default(),
             heard: Default::default(),
             bytes_arrived_at: Default::default(),
             may_dial: Default::default(),
+            is_blocked: Default::default(),
+            loss: Default::default(),
         });
         let senders = ConnectionKind::ALL.map(|kind| (kind, watch::Sender::new(None)));
         let connections = BTreeMap::from_iter(senders.iter().map(|(kind, up)| (*kind, up.subscribe())));
@@ -396,6 +430,7 @@ impl Inner {
         let mut pause = DIAL_PAUSE.0;
         let (mut failures, mut last_address) = (0, String::new());
         let mut attempts = FuturesUnordered::new();
+        let (mut blocked, mut is_slow) = (state.is_blocked.subscribe(), false);
         loop {
             let is_of_port = self.hello.port_links.has(node_id);
             let mut turn = None;
@@ -410,14 +445,21 @@ impl Inner {
             let mut node = self.hello.member(node_id).unwrap_or_else(|| (**state.node.load()).clone());
             node.raft_address = self.hello.advertisements.raft_address(node_id, &node, failures);
             // A slow attempt goes on beside the next one, because over a long link every attempt is slow.
-            attempts.push(timeout(timings.connect_max(), self.connect(node_id, kind, node.clone())));
+            // A TLS handshake has large packets too, so it may be they that make the attempts time out.
+            // On a port's thin link, a timeout is no sign of that.
+            let is_small = *blocked.borrow() || is_slow && !is_of_port && failures % 4 == 3;
+            let attempt = self.connect(node_id, kind, node.clone(), is_small).map_ok(move |it| (it, is_small));
+            attempts.push(timeout(timings.connect_max(), attempt));
             let mut finished = attempts.by_ref().filter_map(|attempt| ready(attempt.ok()));
             let outcome = timeout(timings.connect, finished.next()).await.ok().flatten();
             drop(turn);
-            let is_slow = outcome.is_none();
+            is_slow = outcome.is_none();
             match outcome.unwrap_or_else(|| Err(timed_out(&node.raft_address))) {
-                Ok((connection, driver, reports)) => {
+                Ok(((connection, driver, reports), is_small)) => {
                     attempts.clear();
+                    if is_small && failures > 0 {
+                        state.is_blocked.send_replace(true);
+                    }
                     (pause, failures) = (DIAL_PAUSE.0, 0);
                     *state.last_contact.lock().expect("held for this line only") = Some(Instant::now());
                     state.last_fault.lock().expect("held for this line only").clear();
@@ -431,6 +473,8 @@ impl Inner {
                     }
                     // A node that joins is dialled before the membership says that it is a port.
                     let is_of_port = is_of_port || self.hello.port_links.has(node_id);
+                    // The size does not matter to small messages, and a mere suspicion must not interrupt a snapshot.
+                    let adapts = kind != ConnectionKind::Control && (kind != ConnectionKind::Snapshot || is_small);
                     tokio::select! {
                         biased;
                         () = connection.run(kind, reports, state, &self.hello, self.ping_interval(node_id)) => {}
@@ -439,10 +483,18 @@ impl Inner {
                             driver.detach();
                             continue;
                         }
+                        () = blocked.wait_for(|it| *it != is_small).map(drop), if adapts => {
+                            driver.detach();
+                            continue;
+                        }
                     }
                     up.send_replace(None);
                     drop(driver);
                     tracing::debug!(node_id, ?kind, "lost the connection to a peer");
+                    // Only a leader sends entries, so this is how a follower notices that large messages stall.
+                    if kind == ConnectionKind::Forward && !is_of_port && answers(&control, timings.connect).await {
+                        state.is_blocked.send_replace(true);
+                    }
                 }
                 Err(reason) => {
                     failures += 1;
@@ -468,8 +520,10 @@ impl Inner {
         node_id: NodeId,
         kind: ConnectionKind,
         node: Node,
+        is_small: bool,
     ) -> Result<(Connection, DriverGuard, Reports), String> {
-        let (mut connection, driver, _) = self.dial(node_id, node.raft_address.clone(), &node.incarnation).await?;
+        let (mut connection, driver, _) =
+            self.dial(node_id, node.raft_address.clone(), &node.incarnation, is_small).await?;
         let append = (kind == ConnectionKind::Append).then(|| {
             AppendLink::open(connection.client(), connection.progress.clone(), self.timings(node_id).no_progress)
         });
@@ -486,12 +540,14 @@ impl Inner {
         node_id: NodeId,
         address: String,
         incarnation: &str,
+        is_small: bool,
     ) -> Result<(Connection, DriverGuard, RaftHello), String> {
-        let stream = self
-            .connector
-            .connect(PeerTarget { node_id, address: address.clone() })
-            .await
-            .map_err(|error| format!("{address}: {error}"))?;
+        let target = PeerTarget { node_id, address: address.clone() };
+        let connecting = match is_small {
+            true => self.connector.connect_with_segments(target, SMALL_SEGMENT_BYTES),
+            false => self.connector.connect(target),
+        };
+        let stream = connecting.await.map_err(|error| format!("{address}: {error}"))?;
         let (channel, driver) = Channel::open(stream, self.timings(node_id).no_progress)
             .await
             .map_err(|error| format!("{address}: {error}"))?;
@@ -518,6 +574,12 @@ impl Inner {
         };
         Ok((connection, driver, answer))
     }
+}
+
+/// True if the peer answers a ping on this connection within `limit`.
+async fn answers(connection: &watch::Receiver<Option<Connection>>, limit: Duration) -> bool {
+    let Some(mut client) = connection.borrow().as_ref().map(Connection::link_client) else { return false };
+    matches!(timeout(limit, link::ping_once(&mut client)).await, Ok(Some(_)))
 }
 
 fn timed_out(address: &str) -> String {

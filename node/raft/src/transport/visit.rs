@@ -24,6 +24,8 @@ pub enum VisitError {
     OlderRelease(String),
     #[error("failed to query a Raft port at {address}: {reason}")]
     Failed { address: String, reason: String },
+    #[error("{address}: {reason}")]
+    Refused { address: String, reason: String },
 }
 
 /// Asks a node for its identity and condition.
@@ -33,7 +35,13 @@ pub async fn describe(connector: &dyn Connector, target: PeerTarget) -> Result<N
 
 /// Tells a node that the caller is a member of a cluster, so that it forms no other.
 pub async fn announce(connector: &dyn Connector, target: PeerTarget) -> Result<(), VisitError> {
-    let request = DescribeRequest { from_member: true };
+    let request = DescribeRequest { from_member: true, ..Default::default() };
+    visit(connector, target, |mut client| async move { client.describe(request).await }).await.map(drop)
+}
+
+/// Sends this many bytes on a connection of its own, which a dropped packet may block.
+pub(crate) async fn probe(connector: &dyn Connector, target: PeerTarget, bytes: usize) -> Result<(), VisitError> {
+    let request = DescribeRequest { padding: vec![0; bytes], ..Default::default() };
     visit(connector, target, |mut client| async move { client.describe(request).await }).await.map(drop)
 }
 
@@ -107,6 +115,9 @@ where
         match call(channel, Uri::from_static("http://node")).await {
             Ok(report) => Ok(report.into_inner()),
             Err(status) if status.code() == Code::Unimplemented => Err(VisitError::OlderRelease(address.clone())),
+            Err(status) if status.code() == Code::FailedPrecondition => {
+                Err(VisitError::Refused { address: address.clone(), reason: status.message().into() })
+            }
             Err(status) => Err(failed(status.message().to_owned())),
         }
     };

@@ -524,6 +524,15 @@ pub trait AdminBackend: Send + Sync + 'static {
     fn demote(&self, node_id: u64, _deadline: Deadline) -> BoxFuture<'_, Result<pb::MembershipResponse, AdminError>> {
         Box::pin(async move { Err(AdminError::UnknownNode(node_id)) })
     }
+    /// Compares a layout with the one in force. With `expected_changes`, it also applies it, if those are the changes.
+    fn apply_layout(
+        &self,
+        _layout: pb::Layout,
+        _expected_changes: Option<Vec<String>>,
+        _deadline: Deadline,
+    ) -> BoxFuture<'_, Result<pb::LayoutChanges, AdminError>> {
+        Box::pin(async { Err(AdminError::Refused("this node keeps no layout".into())) })
+    }
     /// Enables the feature version of this release, even if nodes hold it.
     fn finalise_upgrade(&self, deadline: Deadline) -> BoxFuture<'_, Result<pb::FinaliseUpgradeResponse, AdminError>>;
     /// Accepts the possible loss that the status describes as `loss`.

@@ -120,6 +120,9 @@ conditions! {
     SetAsideUndeleted: "set aside";
     FormationWaits: "formation";
     AddressOutdated: "address";
+    /// On the leader: the membership is not as intended.
+    LayoutDiffers: "layout";
+    SettingsInvalid: "settings";
     /// All nodes see a wrong time at once. Taking them out of service would turn it into an outage.
     TimeWrong: "time";
     PossibleLoss: "loss";
@@ -164,10 +167,14 @@ conditions! {
     CommitsStalled: "commits";
     /// The node is cut off, and a policy lets it answer some searches. A balancer should prefer a fresh node.
     Stale: "older data", Warn, SendAway;
-    SiteDrained: "drain", Warn, AvoidLeading;
+    /// A maintenance lease covers this node.
+    Drained: "drain", Warn, AvoidLeading;
+    /// Leases cover only other nodes, which may be down.
+    OthersDrained: "drain", Warn;
     RecheckPending: "recheck", Warn;
     SearchesUnchecked: "unchecked searches", Warn;
     LargeMessagesDropped: "large messages", Warn;
+    PacketsLost: "packet loss", Warn;
     LogFilterInvalid: "log filter", Warn;
     /// The data is of a release before 0.5.0, and no leader has raised its feature version yet.
     BelowFloor: "upgrade", Unready;
@@ -191,6 +198,7 @@ impl Condition {
         | Self::QuorumLate.bit()
         | Self::AwaitsPromotion.bit()
         | Self::FormationWaits.bit()
+        | Self::LayoutDiffers.bit()
         | Self::RejoinWaits.bit()
         | Self::StopDelayed.bit()
         | Self::MemberUnreachable.bit();

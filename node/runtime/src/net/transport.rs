@@ -175,9 +175,12 @@ impl Transport {
     }
 
     /// The client's side: this node calls another.
-    pub(super) async fn connect(&self, target: &PeerTarget) -> io::Result<Box<dyn Io>> {
+    pub(super) async fn connect(&self, target: &PeerTarget, segment_bytes_max: Option<u32>) -> io::Result<Box<dyn Io>> {
         let connection = async {
-            let mut stream = alert_cluster_config::resolve::connect(&target.address).await?;
+            let mut stream = match segment_bytes_max {
+                Some(bytes) => alert_cluster_config::resolve::connect_with_segments(&target.address, bytes).await?,
+                None => alert_cluster_config::resolve::connect(&target.address).await?,
+            };
             stream.set_nodelay(true)?;
             match self {
                 Self::Plaintext { line } => {

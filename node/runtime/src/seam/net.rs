@@ -135,6 +135,15 @@ pub trait Connector: Send + Sync + 'static {
     /// Connects and checks that the other end's certificate is that of `target.node_id`.
     fn connect(&self, target: PeerTarget) -> BoxFuture<'static, io::Result<Box<dyn Io>>>;
 
+    /// [`Self::connect`], with TCP segments of at most this size in both directions, for a path that drops larger ones.
+    fn connect_with_segments(
+        &self,
+        target: PeerTarget,
+        _bytes_max: u32,
+    ) -> BoxFuture<'static, io::Result<Box<dyn Io>>> {
+        self.connect(target)
+    }
+
     /// True if anything accepts a connection there, even if it then refuses this node.
     fn is_listening(&self, target: PeerTarget) -> Pin<Box<dyn Future<Output = bool> + Send>> {
         let connection = self.connect(target);

@@ -6,9 +6,11 @@ mod catching_up;
 mod cluster;
 mod conditions;
 mod copies;
+mod layout;
 mod levels;
 mod observation;
 mod older;
+mod procedures;
 mod promise;
 mod sites;
 

@@ -48,23 +48,22 @@ async fn sites_and_nodes_are_asked_about_together() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_drained_site_does_not_lead_and_the_last_site_cannot_be_drained() {
+async fn a_drained_site_does_not_lead() {
     let world = cluster().await;
     let drain = async |sequence, role, site: &str, undo| {
-        let request = pb::DrainSiteRequest { context: change(sequence), site: site.into(), undo };
+        let request = pb::DrainSiteRequest { context: change(sequence), site: site.into(), undo, ..Default::default() };
         world.api(2).call(call(caller(role, "nca"), request)).await
     };
     assert_eq!(refusal_code(drain(1, Role::Policy, "lon", false).await), "NOT_PERMITTED");
     assert!(refusal(drain(1, Role::Operator, "rome", false).await).2.ends_with("the sites are: edi, lon, man"));
-    drain(2, Role::Operator, "man", false).await.unwrap();
     drain(3, Role::Operator, "lon", false).await.unwrap();
-    assert!(refusal(drain(4, Role::Operator, "edi", false).await).2.contains("no other site could lead"));
     sleep(4 * SECOND).await;
-    assert_eq!(world.leader().await, 5);
-    assert!(world.health(1).ready().0 && world.admin(5).transfer_leader(1, soon(5)).await.is_err());
+    let leader = world.leader().await;
+    assert!(leader > 2);
+    assert!(world.health(1).ready().0 && world.admin(leader).transfer_leader(1, soon(5)).await.is_err());
     drain(5, Role::Operator, "lon", true).await.unwrap();
     sleep(SECOND).await;
-    world.admin(5).transfer_leader(1, soon(5)).await.unwrap();
+    world.admin(leader).transfer_leader(1, soon(5)).await.unwrap();
 }
 
 #[tokio::test(start_paused = true)]

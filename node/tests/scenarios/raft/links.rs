@@ -13,7 +13,8 @@ use super::world::{World, proposal, soon};
 
 const SECOND: Duration = Duration::from_secs(1);
 const LIMIT: Duration = Duration::from_secs(10);
-const PACKET_BYTES_MAX: Option<usize> = Some(1300);
+/// Not even small segments fit.
+const PACKET_BYTES_MAX: Option<usize> = Some(700);
 
 /// Node 1 leads, and is alone at the preferred site. Every link can be shaped.
 async fn cluster(voters: u64) -> World {
@@ -148,5 +149,41 @@ async fn the_preferred_site_leads_again_only_once_its_large_packets_pass() {
     sleep(10 * SECOND).await;
     assert!(!world.health(1).is_raised(Condition::LargeMessagesDropped));
     sleep(65 * SECOND).await;
+    assert_eq!(world.leader().await, 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_leader_that_receives_only_small_packets_hands_over_and_every_node_serves() {
+    let world = cluster(3).await;
+    [2, 3].into_iter().for_each(|from| world.pipes.limit_packets(from, 1, Some(1300)));
+    let began = Instant::now();
+    while world.leader().await == 1 {
+        for id in [2, 3] {
+            world.read(id, Level::Bounded(SECOND), 7).await.expect("a stalled large message blocks no read index");
+        }
+        assert!(began.elapsed() < LIMIT && world.health(1).ready().0);
+        sleep(SECOND / 10).await;
+    }
+    until_served(&world, &[1, 2, 3]).await;
+    assert!(began.elapsed() < LIMIT && world.health(2).is_raised(Condition::LargeMessagesDropped));
+    assert_steady(&world, 100).await;
+    [2, 3].into_iter().for_each(|from| world.pipes.limit_packets(from, 1, None));
+    sleep(75 * SECOND).await;
+    assert_eq!(world.leader().await, 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn leadership_leaves_a_link_that_loses_a_quarter_of_its_packets_but_not_one_that_loses_a_few() {
+    let world = cluster(3).await;
+    world.pipes.lose_packets(1, 2, 2);
+    assert_steady(&world, 60).await;
+    world.pipes.lose_packets(1, 2, 25);
+    let began = Instant::now();
+    world.until("node 3 leads", |world| world.node(3).view().leads()).await;
+    assert!(began.elapsed() < LIMIT, "{:?}", began.elapsed());
+    assert_steady(&world, 150).await;
+    assert!(world.health(1).is_raised(Condition::PacketsLost));
+    world.pipes.lose_packets(1, 2, 0);
+    sleep(110 * SECOND).await;
     assert_eq!(world.leader().await, 1);
 }

@@ -97,6 +97,12 @@ impl Pipes {
         self.0.lock().unwrap().shapes[&(from, to)].lock().packet_bytes_max = bytes_max;
     }
 
+    /// Loses packets in both directions of a link that is [shaped](Self::shape).
+    pub fn lose_packets(&self, a: NodeId, b: NodeId, percent: u32) {
+        let state = self.0.lock().unwrap();
+        [(a, b), (b, a)].iter().for_each(|it| state.shapes[it].lock().loss_percent = percent);
+    }
+
     /// The two nodes reach each other again.
     pub fn heal(&self, a: NodeId, b: NodeId) {
         self.0.lock().unwrap().cut.remove(&pair(a, b));
@@ -136,8 +142,20 @@ struct PipeConnector {
     node: NodeId,
 }
 
+type Connecting = Pin<Box<dyn Future<Output = io::Result<Box<dyn Io>>> + Send>>;
+
 impl Connector for PipeConnector {
-    fn connect(&self, target: PeerTarget) -> Pin<Box<dyn Future<Output = io::Result<Box<dyn Io>>> + Send>> {
+    fn connect(&self, target: PeerTarget) -> Connecting {
+        self.open(target, None)
+    }
+
+    fn connect_with_segments(&self, target: PeerTarget, bytes_max: u32) -> Connecting {
+        self.open(target, Some(bytes_max))
+    }
+}
+
+impl PipeConnector {
+    fn open(&self, target: PeerTarget, segment_bytes: Option<u32>) -> Connecting {
         let (network, from) = (self.network.clone(), self.node);
         Box::pin(async move {
             // TCP and TLS take one round trip each.
@@ -154,7 +172,9 @@ impl Connector for PipeConnector {
                 } else {
                     let alive = CancellationToken::new();
                     let (ours, theirs) = match state.shapes.get(&(from, to)) {
-                        Some(there) => shaping::connection(there.clone(), state.shapes[&(to, from)].clone()),
+                        Some(there) => {
+                            shaping::connection(there.clone(), state.shapes[&(to, from)].clone(), segment_bytes)
+                        }
                         None => duplex(PIPE_BYTES),
                     };
                     let sent = Arc::<AtomicU64>::default();

@@ -1,8 +1,9 @@
-//! Delay, limited bandwidth and a size limit for the in-memory network.
+//! Delay, loss, limited bandwidth and a size limit for the in-memory network.
 
 use std::{sync::Arc, time::Duration};
 
 use parking_lot::Mutex;
+use rand::{Rng, SeedableRng, rngs::SmallRng};
 use tokio::{
     io::{self, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, DuplexStream},
     sync::mpsc,
@@ -21,14 +22,31 @@ pub struct Shape {
     pub bits_per_second: Option<u32>,
     /// A larger packet holds back its connection for as long as this is set, as TCP would send it again in vain.
     pub packet_bytes_max: Option<usize>,
+    /// A lost packet holds back its connection until it is sent again. That wait doubles with each further loss.
+    pub loss_percent: u32,
     free_at: Option<Instant>,
+    packets: u64,
 }
 
-/// The two ends of a connection with these directions.
-pub fn connection(there: Arc<Mutex<Shape>>, back: Arc<Mutex<Shape>>) -> (DuplexStream, DuplexStream) {
+impl Shape {
+    fn loses_packet(&mut self) -> bool {
+        self.packets += u64::from(self.loss_percent > 0);
+        self.loss_percent > 0 && SmallRng::seed_from_u64(self.packets).random_ratio(self.loss_percent, 100)
+    }
+}
+
+/// The two ends of a connection with these directions, and perhaps with a maximum segment size.
+pub fn connection(
+    there: Arc<Mutex<Shape>>,
+    back: Arc<Mutex<Shape>>,
+    segment_bytes: Option<u32>,
+) -> (DuplexStream, DuplexStream) {
+    let bytes = segment_bytes.map_or(PACKET_BYTES, |it| it as usize);
     let ((ours, near), (theirs, far)) = (io::duplex(BUFFER_BYTES), io::duplex(BUFFER_BYTES));
     let (near, far) = (io::split(near), io::split(far));
-    tokio::spawn(async move { tokio::try_join!(carry(near.0, far.1, &there), carry(far.0, near.1, &back)) });
+    tokio::spawn(
+        async move { tokio::try_join!(carry(near.0, far.1, &there, bytes), carry(far.0, near.1, &back, bytes)) },
+    );
     (ours, theirs)
 }
 
@@ -36,13 +54,19 @@ async fn carry(
     mut from: impl AsyncRead + Unpin,
     mut to: impl AsyncWrite + Unpin,
     shape: &Mutex<Shape>,
+    packet_bytes: usize,
 ) -> io::Result<()> {
     let (packets, mut in_flight) = mpsc::unbounded_channel();
     let send = async move {
-        let mut buffer = [0; PACKET_BYTES];
+        let mut buffer = vec![0; packet_bytes];
         while let length @ 1.. = from.read(&mut buffer).await? {
             while shape.lock().packet_bytes_max.is_some_and(|most| length > most) {
                 sleep(RETRANSMISSION).await;
+            }
+            let mut wait = RETRANSMISSION;
+            while shape.lock().loses_packet() {
+                sleep(wait).await;
+                wait *= 2;
             }
             let (sent_at, delay) = {
                 let (mut shape, now) = (shape.lock(), Instant::now());

@@ -28,14 +28,15 @@ use alert_node::{
 use alert_raft::{RaftNode, RaftOptions, Timings, options::LogBounds, time_guard::TimeBounds};
 use alert_runtime::{
     backend::{AdminBackend, Leadership, Level, ProposeError, ReadError, ReadHandle, Store},
-    health::Health,
+    health::{Condition, Effect, Health},
     seam::{Accepted, Blocking, Clock, Host, Lane, OsRandom, PeerIdentity, RealFiles},
 };
 use alert_storage::{
-    Stopped, Storage,
+    Stopped, Storage, backup,
     data_directory::DirectoryOptions,
     engine::{Engines, memory::MemoryEngines},
     recover,
+    set_aside::Disks,
     state::Release,
     types::{Node, NodeId},
 };
@@ -44,6 +45,7 @@ use alert_test_support::{MemoryListener, files::copy_tree};
 use tokio::{
     io::{DuplexStream, duplex},
     sync::mpsc,
+    task::JoinHandle,
     time::{Instant, sleep},
 };
 
@@ -98,8 +100,11 @@ pub struct World {
     nodes: BTreeMap<NodeId, Assembly>,
     client_ports: BTreeMap<NodeId, mpsc::UnboundedSender<Accepted>>,
     pub api: ApiOptions,
-    /// Nodes run with `--rejoin`, and ask nodes 1 to 3.
+    /// Nodes run with `--rejoin`. See [`Self::supervise`].
     pub rejoins: bool,
+    /// The stopped nodes that wait for the leader's consent to a new identity.
+    renewals: BTreeMap<NodeId, JoinHandle<()>>,
+    disks_replaced: u32,
     hosts: BTreeMap<NodeId, Host>,
     blocking: BTreeMap<NodeId, Arc<Inline>>,
     engines: MakeEngines,
@@ -116,6 +121,7 @@ pub struct World {
     pub election_max: Duration,
     /// `cluster.initial_members` of the nodes that start from now on.
     pub initial_members: Vec<String>,
+    pub other_members: Vec<String>,
     /// A node's site, where it is not "a".
     pub sites: BTreeMap<NodeId, &'static str>,
     pub preferred_sites: Vec<String>,
@@ -126,6 +132,7 @@ impl Drop for World {
     fn drop(&mut self) {
         #[cfg(target_env = "gnu")]
         alert_test_support::files::skip_exit_handlers();
+        self.renewals.values().for_each(JoinHandle::abort);
         for node in std::mem::take(&mut self.nodes).into_values() {
             tokio::spawn(async move { node.stop().await });
         }
@@ -177,6 +184,8 @@ impl World {
             client_ports: BTreeMap::new(),
             api: ApiOptions::default(),
             rejoins: false,
+            renewals: BTreeMap::new(),
+            disks_replaced: 0,
             hosts: BTreeMap::new(),
             blocking: BTreeMap::new(),
             engines,
@@ -188,6 +197,7 @@ impl World {
             lag_entries_max: None,
             election_max: Duration::from_secs(1),
             initial_members: Vec::new(),
+            other_members: Vec::new(),
             sites: BTreeMap::new(),
             preferred_sites: Vec::new(),
         }
@@ -252,7 +262,7 @@ impl World {
         client
     }
 
-    fn address(id: NodeId) -> String {
+    pub fn address(id: NodeId) -> String {
         format!("node-{id}:1")
     }
 
@@ -282,7 +292,8 @@ impl World {
 
     /// The same, where the node may refuse.
     pub async fn try_start(&mut self, id: NodeId) -> Result<(), AssemblyError> {
-        let disk = self.disks.entry(id).or_insert_with(|| self.root.path().join(format!("node-{id}")));
+        let disk = self.disks.entry(id).or_insert_with(|| self.root.path().join(format!("node-{id}"))).clone();
+        let (directory, node) = (self.directories(id), self.entry(id));
         let start = self.start;
         let clock = self.clocks.entry(id).or_insert_with(|| Arc::new(TestClock { start, skew_ms: AtomicI64::new(0) }));
         let host = Host {
@@ -291,14 +302,9 @@ impl World {
             files: Arc::new(RealFiles),
             blocking: self.blocking.entry(id).or_default().clone(),
         };
-        let node = Node {
-            raft_address: Self::address(id),
-            client_address: format!("node-{id}:2"),
-            name: format!("node-{id}"),
-            data_centre: self.sites.get(&id).copied().unwrap_or("a").into(),
-            incarnation: String::new(),
-        };
-        let mut options = RaftOptions::new("test", id, node, Timings::for_election_timeout(self.election_max));
+        let mut options =
+            RaftOptions::new("test", directory.node_id, node, Timings::for_election_timeout(self.election_max));
+        options.cluster.other_members = Some(self.other_members.clone());
         options.cluster.initial_members.clone_from(&self.initial_members);
         options.cluster.preferred_data_centres.clone_from(&self.preferred_sites);
         options.log = self.log;
@@ -310,12 +316,6 @@ impl World {
         }
         let engines = (self.engines)(&host);
         self.hosts.insert(id, host.clone());
-        let directory = DirectoryOptions {
-            log: disk.join("log"),
-            state: disk.join("state"),
-            cluster_id: "test".into(),
-            node_id: id,
-        };
         let release = self.releases.get(&id).copied().unwrap_or_default();
         let audit = AuditOptions {
             directory: disk.join("audit"),
@@ -334,17 +334,63 @@ impl World {
                 sealer: TokenSealer::new(TOKEN_KEY, host.random.clone()),
                 options: self.api,
             };
-            let rejoin = self.rejoins.then(|| Rejoin::new(&blueprint, (1..=3).map(Self::address).collect()));
+            let rejoin = self.rejoins.then(|| Rejoin::new(&blueprint, self.initial_members.clone()));
             let mut extras = Extras::default();
             (extras.release, extras.rejoin, extras.monitor.disk_reserve_mib) = (release, rejoin, Some(0));
             (blueprint, extras)
         };
-        let (assembly, (connect, connections)) = (open(parts).await?, mpsc::unbounded_channel());
+        let (rejoin, (connect, connections)) = (parts().1.rejoin, mpsc::unbounded_channel());
+        let assembly = match (open(parts).await, rejoin) {
+            (Err(error), Some(rejoin)) => {
+                let damage = rejoin.damage(&error).await.ok_or(error)?;
+                self.renewals.insert(id, tokio::spawn(async move { rejoin.renew(damage).await.unwrap() }));
+                return Ok(());
+            }
+            (opened, _) => opened?,
+        };
         assembly.serve_peers(self.pipes.listen(id, &Self::address(id)));
         assembly.serve_callers(Box::new(MemoryListener(connections)));
         self.client_ports.insert(id, connect);
         self.nodes.insert(id, assembly);
         Ok(())
+    }
+
+    fn entry(&self, id: NodeId) -> Node {
+        Node {
+            raft_address: Self::address(id),
+            client_address: format!("node-{id}:2"),
+            name: format!("node-{id}"),
+            data_centre: self.sites.get(&id).copied().unwrap_or("a").into(),
+            incarnation: String::new(),
+        }
+    }
+
+    /// With the Raft id that a rejoin has left there.
+    fn directories(&self, id: NodeId) -> DirectoryOptions {
+        let disk = &self.disks[&id];
+        let data = DirectoryOptions {
+            log: disk.join("log"),
+            state: disk.join("state"),
+            cluster_id: "test".into(),
+            node_id: id,
+        };
+        let disks = Disks { data, audit: disk.join("audit") };
+        DirectoryOptions { node_id: disks.raft_id(&RealFiles), ..disks.data }
+    }
+
+    /// Starts each node again that has exited for a rejoin, as systemd would.
+    pub async fn supervise(&mut self) {
+        for id in self.running() {
+            if let Some(reason) = self.health(id).cause(Effect::Exit) {
+                assert!(self.health(id).is_raised(Condition::RejoinAgreed), "node {id} has failed: {reason}");
+                self.kill(id).await;
+                self.start(id).await;
+            }
+        }
+        for (id, renewal) in Vec::from_iter(self.renewals.extract_if(.., |_, it| it.is_finished())) {
+            renewal.await.unwrap();
+            self.start(id).await;
+        }
     }
 
     /// The node is gone from one moment to the next; its disk stays.
@@ -353,18 +399,33 @@ impl World {
         self.nodes.remove(&id).unwrap().stop().await;
     }
 
+    /// Takes a backup of the stopped node `from`, and restores it on a new disk of `to`.
+    pub async fn restore(&mut self, from: NodeId, to: NodeId) {
+        let (host, source, spare) = (self.host(from), self.directories(from), tempfile::tempdir().unwrap());
+        let (engines, copy) =
+            ((self.engines)(&host), DirectoryOptions { state: spare.path().join("copy"), ..source.clone() });
+        backup::salvage(&Stopped::open(&host, &engines, &source).unwrap(), &copy.state).await.unwrap();
+        backup::take(&*host.files, &*engines, &copy, &spare.path().join("backup")).unwrap();
+        self.wipe(to);
+        let highest = 1000 * u64::from(self.disks_replaced) * alert_cluster_config::identity::REJOIN_ID_STEP;
+        let options = backup::RestoreOptions {
+            directories: DirectoryOptions { node_id: backup::derived_id(to, highest), ..self.directories(to) },
+            audit_directory: self.disk(to).join("audit"),
+            node: self.entry(to),
+            from: spare.path().join("backup"),
+            erasures: Vec::new(),
+            replay: Default::default(),
+            is_drill: false,
+        };
+        backup::restore(&host, &engines, &options).await.unwrap();
+    }
+
     /// Stops a node and recovers it, without asking the other members.
     pub async fn recover(&mut self, id: NodeId) {
         let entry = self.node(id).options().node.clone();
         self.kill(id).await;
-        let (host, disk) = (self.host(id), self.disk(id));
+        let (host, options) = (self.host(id), self.directories(id));
         let engines = (self.engines)(&host);
-        let options = DirectoryOptions {
-            log: disk.join("log"),
-            state: disk.join("state"),
-            cluster_id: "test".into(),
-            node_id: id,
-        };
         let survey = recover::survey(&Stopped::open(&host, &engines, &options).unwrap()).await.unwrap();
         let storage = Storage::open(&host, &engines, &options).unwrap();
         recover::recover(&host, &storage, &survey, entry).await.unwrap();
@@ -373,7 +434,8 @@ impl World {
 
     /// The node's disk is replaced by an empty one.
     pub fn wipe(&mut self, id: NodeId) {
-        self.disks.insert(id, self.root.path().join(format!("node-{id}-replaced")));
+        self.disks_replaced += 1;
+        self.disks.insert(id, self.root.path().join(format!("node-{id}-replaced-{}", self.disks_replaced)));
     }
 
     /// A copy of the node's disk, as it is now.

@@ -27,7 +27,7 @@ impl Local {
     }
 
     pub(super) async fn drain(&self, site: &str, undo: bool) -> anyhow::Result<()> {
-        let request = pb::DrainSiteRequest { site: site.into(), undo, context: None };
+        let request = pb::DrainSiteRequest { site: site.into(), undo, ..Default::default() };
         Ok(self.client("operator", None)?.drain_site(request).await.map(drop)?)
     }
 

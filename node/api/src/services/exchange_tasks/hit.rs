@@ -50,7 +50,13 @@ impl Exchange<'_> {
         let (ours, is_followed) =
             (Delivery::own_messages(self.hit, home), self.here.rules.followed(&delivery.source).is_some());
         let is_new = |it: &&pb::HitMessage| {
-            !self.hit.conversation.iter().any(|held| is_same_message(held, it)) && !self.status.has_purged(it)
+            // Before feature version 6, this store got an open desk's text of a notice. A second one would reveal that.
+            let is_open = it.notice.as_ref().is_some_and(|it| !it.open_differences.is_empty());
+            let is_held = |held: &pb::HitMessage| {
+                is_same_message(held, it)
+                    || is_open && (&held.from, held.sent_at, &held.sent_by) == (&it.from, it.sent_at, &it.sent_by)
+            };
+            !self.hit.conversation.iter().any(is_held) && !self.status.has_purged(it)
         };
         let mut unmatched = ours.clone();
         for message in &theirs.conversation {

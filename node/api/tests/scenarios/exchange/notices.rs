@@ -108,6 +108,13 @@ async fn an_open_desk_learns_only_that_a_live_sources_alert_is_gone_when_it_beco
         let hits = list(&states.gb, desk.clone()).await;
         assert!(matches!(&texts(&hits)[..], [it] if it.contains("has ended")), "{hits:?}");
         assert!(changes(cursor).await.unwrap().hit_ids.is_empty());
+
+        // The next exchange after finalising brings the notice in full.
+        states.gb.run(nca(), alert_core::state::command::Command::Enable { level: alert_core::state::COMMAND_LEVEL });
+        let say = pb::ConverseRequest { hit_id: hits[0].id.clone(), text: "Released.".into(), ..Default::default() };
+        call(&states.gb, desk.clone(), say).await.unwrap();
+        sleep(Duration::from_secs(30)).await;
+        assert_eq!(texts(&list(&states.gb, desk.clone()).await).len(), 2);
         states.leader.abort();
     }
 }
@@ -126,6 +133,6 @@ async fn a_store_that_drops_the_notice_field_gets_no_covert_notice() {
         let context = under("fr").map(|it| pb::CallContext { relayed, keeps_notices, ..it });
         let request = pb::GetHitRequest { context, hit_id: hit_id.clone(), read: None };
         let hit = call(&gb, partner(), request).await.unwrap().hit.unwrap();
-        assert!(matches!(&texts(&[hit.clone()])[..], [it] if it.contains(expected)), "{hit:?}");
+        assert!(matches!(&texts(std::slice::from_ref(&hit))[..], [it] if it.contains(expected)), "{hit:?}");
     }
 }

@@ -16,9 +16,16 @@ use crate::{
     codec, pb,
     state::{
         Meta,
+        caller_certificates::CallerCertificate,
         command::{Answer, Batch, Command, Done, LinePosition, Outcome, Proposal, Rejection, RequestKey, SyncStep},
         exchange::{Delivery, ExchangeCommand, HitSync, Incoming, Phase, Progress, Right},
         family::{Family, is_hashed},
+        layout::{
+            LayoutEdit, Machine,
+            Role::{ReadReplica, Removed, Undecided, Voter},
+            Settings, Values,
+        },
+        leases::{Lease, Target},
         prepared::Shortcut,
         sites::{SiteCommand, Unchecked},
     },
@@ -44,6 +51,9 @@ fn text(value: &str) -> String {
 fn commands() -> Vec<Command> {
     let (id, hash, bytes) = (id(7), [9; 32], || vec![1, 2, 3]);
     let (by, note, version) = (|| text("by"), || text("note"), 300);
+    let machine = |role| Machine { id: 3, name: text("a"), site: text("b"), raft_address: text("c"), role };
+    let values = Values::from([(text("a"), text("b"))]);
+    let settings = Settings { shared: values.clone(), own: [(text("c"), values)].into() };
     vec![
         Command::Create { id, alert: bytes(), as_draft: true },
         Command::Update { id, expected_version: version, alert: bytes() },
@@ -162,6 +172,27 @@ fn commands() -> Vec<Command> {
         Command::AwaitLoad,
         Command::DoubtHash,
         Command::AcknowledgeNotices { id, notice_ids: vec![300], message: Some(vec![1, 2]), reads_covert: true },
+        Command::Layout(LayoutEdit::Adopt([Voter, ReadReplica, Undecided, Removed].map(machine).into()).into()),
+        Command::Layout(LayoutEdit::Put(machine(Voter)).into()),
+        Command::Layout(LayoutEdit::Describe { machines: vec![machine(Voter)], settings }.into()),
+        Command::TakeLease(Box::new(Lease {
+            target: Target::Site(text("a")),
+            has_voters: true,
+            holder: text("b"),
+            reason: note(),
+            since_ms: 2,
+            until_ms: 300,
+        })),
+        Command::EndLease(Target::Node(text("a"))),
+        Command::NoteCertificates {
+            admitted: vec![CallerCertificate {
+                holder: [7; 32],
+                issued_ms: 2,
+                expires_ms: 300,
+                chain: vec![vec![1, 2]],
+            }],
+            refused: vec![[8; 32]],
+        },
     ]
 }
 

@@ -1,0 +1,96 @@
+//! Detects a link that loses many packets. TCP hides a loss, so it shows only as a ping that waits for a retransmission.
+//!
+//! Round trips on such a link jump up and down. On a distant or full link they are slow for a while, which is no loss.
+
+use std::{collections::VecDeque, time::Duration};
+
+use alert_runtime::limits::SERVED_STALENESS_MAX;
+use tokio::time::Instant;
+
+/// The pings of this time are judged together.
+const WINDOW: Duration = Duration::from_secs(8);
+/// A retransmission adds more than this. Linux waits at least 200 ms for it.
+const JUMP: Duration = Duration::from_millis(150);
+/// Fewer peaks may be bursts of traffic, or pauses of a process.
+const PEAKS_MIN: usize = 3;
+/// Late pings take this long in half a window at a loss of about 10 %.
+const LOSSY_FROM: Duration = Duration::from_millis(2000);
+/// The same for the pings of a whole window that take so long that a search would fail.
+const STALLED_FROM: Duration = Duration::from_secs(3);
+/// A lossy link stays so until it has been below this for [`WHOLE_AFTER`]. Otherwise leadership would follow chance.
+const LOSSY_UNTIL: Duration = Duration::from_millis(1000);
+const WHOLE_AFTER: Duration = Duration::from_secs(30);
+/// Between two pings while a link is in doubt, so that a verdict takes seconds.
+const DOUBT_INTERVAL: Duration = Duration::from_millis(50);
+
+#[derive(Default)]
+pub(super) struct Loss {
+    /// When each ping was answered, and its round trip.
+    pings: VecDeque<(Instant, Duration)>,
+    lossy_until: Option<Instant>,
+}
+
+impl Loss {
+    /// Notes a ping that was just answered. Returns the pause before the next one, if that should be shorter.
+    pub fn note(&mut self, round_trip: Duration) -> Option<Duration> {
+        let now = Instant::now();
+        self.pings.retain(|(at, _)| now - *at < WINDOW);
+        self.pings.push_back((now, round_trip));
+        let times = Vec::from_iter(self.pings.iter().map(|(_, time)| *time));
+        let fastest = times.iter().copied().min().unwrap_or_default();
+        let recent = self.pings.iter().filter(|(at, _)| now - *at < WINDOW / 2).map(|(_, time)| *time);
+        let waited: Duration = recent.filter(|it| *it > 2 * fastest + JUMP).sum();
+        let rises = Vec::from_iter(times.windows(2).filter(|it| it[0].abs_diff(it[1]) > JUMP).map(|it| it[0] < it[1]));
+        let peaks = rises.windows(2).filter(|it| it == &[true, false]).count();
+        let is_jagged = peaks >= PEAKS_MIN && waited >= if self.is_lossy() { LOSSY_UNTIL } else { LOSSY_FROM };
+        // A heavy loss leaves too few pings for peaks.
+        let stalls = Vec::from_iter(times.iter().filter(|it| **it > SERVED_STALENESS_MAX));
+        if is_jagged || stalls.len() > 1 && stalls.into_iter().sum::<Duration>() >= STALLED_FROM {
+            self.lossy_until = Some(now + WHOLE_AFTER);
+        }
+        (!waited.is_zero()).then_some(DOUBT_INTERVAL)
+    }
+
+    pub fn is_lossy(&self) -> bool {
+        self.lossy_until.is_some_and(|until| Instant::now() < until)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Pings for this long with these round trips in turn. Returns whether the link was ever judged lossy.
+    async fn ping(loss: &mut Loss, round_trips_ms: &[u64], seconds: u64) -> bool {
+        let (until, mut was_lossy) = (Instant::now() + Duration::from_secs(seconds), false);
+        for round_trip in round_trips_ms.iter().cycle().map(|ms| Duration::from_millis(*ms)) {
+            tokio::time::advance(round_trip).await;
+            tokio::time::advance(loss.note(round_trip).unwrap_or(Duration::from_millis(500))).await;
+            was_lossy |= loss.is_lossy();
+            if Instant::now() >= until {
+                break;
+            }
+        }
+        was_lossy
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn only_frequent_retransmissions_make_a_link_lossy_and_it_is_whole_again_after_a_quiet_time() {
+        let rare = [[20; 19].as_slice(), &[240]].concat();
+        let pauses = [[20; 90].as_slice(), &[3000]].concat();
+        let bursts = [[20; 30].as_slice(), &[200, 400, 600, 800, 600, 400, 200]].concat();
+        for harmless in [&[20][..], &[500, 700, 900], &rare, &pauses, &bursts] {
+            assert!(!ping(&mut Loss::default(), harmless, 60).await, "{harmless:?}");
+        }
+        assert!(ping(&mut Loss::default(), &[1400, 2000], 4).await);
+        let mut loss = Loss::default();
+        for round_trip in [2, 300, 2] {
+            assert!(!ping(&mut loss, &[round_trip], 10).await, "the path has changed to {round_trip} ms");
+        }
+        assert!(ping(&mut loss, &[20, 240, 20, 680, 20], 5).await);
+        ping(&mut loss, &[20], 25).await;
+        assert!(loss.is_lossy());
+        ping(&mut loss, &[20], 20).await;
+        assert!(!loss.is_lossy());
+    }
+}
