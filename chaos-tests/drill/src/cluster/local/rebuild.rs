@@ -58,6 +58,17 @@ impl Local {
         for member in lost.iter().filter(|member| first_id(member.id) != old.node.id) {
             self.add_voter(&member.site).await?;
         }
+        self.remove_missing().await
+    }
+
+    /// Removes the machines that a new epoch has left behind from its layout.
+    pub(super) async fn remove_missing(&self) -> anyhow::Result<()> {
+        let leader = self.cluster.node(self.cluster.wait_leader().await?)?;
+        let admin = self.cluster.client("operator")?.admin().at(leader.client_address()?);
+        let status = admin.status().await?;
+        for machine in status.layout.iter().filter(|it| status.members.iter().all(|member| member.name != it.name)) {
+            admin.remove(machine.node_id).await?;
+        }
         Ok(())
     }
 

@@ -52,6 +52,6 @@ impl Local {
         for _ in 1..self.scenario.cluster.nodes {
             self.add_voter(&site).await?;
         }
-        Ok(())
+        self.remove_missing().await
     }
 }
