@@ -48,6 +48,9 @@ impl Local {
             arguments.push(format!("--ignore-address={}", node.config()?.raft_address()));
         }
         self.start_new_epoch(&survivor, &arguments).await?;
+        // The layout may have it as a read replica.
+        let admin = self.cluster.client("operator")?.admin().at(survivor.client_address()?);
+        admin.promote(admin.status().await?.node_id).await?;
         let site = survivor.config()?.node.data_centre;
         for _ in 1..self.scenario.cluster.nodes {
             self.add_voter(&site).await?;
