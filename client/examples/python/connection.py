@@ -1,6 +1,8 @@
-"""The channel, the call context and the retries that all commands share."""
+"""The channels, the call context and the retries that all commands share."""
 
+import itertools
 import os
+import random
 import sys
 import time
 import tomllib
@@ -22,7 +24,7 @@ T = TypeVar("T")
 
 class Connection:
     def __init__(self, config_path: Path, address: str | None) -> None:
-        """Reads a configuration file of alertctl. Without an address, it connects to the first seed."""
+        """Reads a configuration file of alertctl. Without an address, it connects to the seeds."""
         config = tomllib.loads(config_path.read_text())
         tls, self.caller = config["tls"], config["caller"]
         files = [(config_path.parent / tls[name]).read_bytes() for name in ("cluster_ca", "key", "certificate")]
@@ -37,9 +39,16 @@ class Connection:
         ]
         if "server_name" in tls:
             options.append(("grpc.ssl_target_name_override", tls["server_name"]))
-        target = address or config["cluster"]["seeds"][0]
-        self.channel = grpc.secure_channel(target, grpc.ssl_channel_credentials(*files), options)
+        targets = [address] if address else config["cluster"]["seeds"]
+        channels = [grpc.secure_channel(it, grpc.ssl_channel_credentials(*files), options) for it in targets]
+        # Short runs would otherwise all use the first seed.
+        random.shuffle(channels)
+        self.channels = itertools.cycle(channels)
         self.session, self.sequence = os.urandom(16), 0
+
+    def next_channel(self) -> grpc.Channel:
+        """Take one for each attempt, so that the nodes share the work, and a retry goes to another."""
+        return next(self.channels)
 
     def context(self) -> CallContext:
         """Make one for each request, and keep it for the retries: its request id makes a write apply once."""

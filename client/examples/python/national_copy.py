@@ -38,7 +38,7 @@ IDLE_ACKNOWLEDGE_S = 30
 class NationalCopy:
     def __init__(self, connection: Connection, file: Path) -> None:
         file.touch(mode=0o600)
-        self.channel, self.context = connection.channel, connection.context
+        self.channel, self.context = connection.next_channel(), connection.context
         self.database = sqlite3.connect(file, timeout=60)
         self.database.executescript(SCHEMA)
         with self.database:

@@ -21,7 +21,7 @@ from google.protobuf.timestamp_pb2 import Timestamp
 from connection import GIVE_UP_S, TIMEOUT_S, Connection, detail_of, pause_or_raise, retried
 from national_copy import NationalCopy
 
-# A stream stays on one node. Short ones follow the load balancer, and are never idle.
+# A stream stays on one node. Short ones spread over the nodes, and are never idle.
 STREAM_QUERIES = 500
 MESSAGE_QUERIES = 16
 Json = dict[str, Any]
@@ -29,14 +29,15 @@ Json = dict[str, Any]
 
 def search(connection: Connection, queries: list[KeyedQuery]) -> Iterator[Json]:
     """Yields one result for each query. If the stream breaks, another one takes the unanswered queries."""
-    stub, context = SearchServiceStub(connection.channel), connection.context()
+    context = connection.context()
     unanswered = {query.key: query for query in queries}
     give_up_at = time.monotonic() + GIVE_UP_S
     while batch := list(unanswered.values()):
         starts = range(0, len(batch), MESSAGE_QUERIES)
         messages = [SearchBatchRequest(context=context, queries=batch[at : at + MESSAGE_QUERIES]) for at in starts]
+        stub = SearchServiceStub(connection.next_channel())
         try:
-            for response in stub.SearchBatch(iter(messages), timeout=TIMEOUT_S):
+            for response in stub.SearchBatch(iter(messages), timeout=TIMEOUT_S, wait_for_ready=False):
                 origin = {"searchId": context.search_id, "receipt": response.answer.receipt}
                 for answer in response.answers:
                     del unanswered[answer.key]
@@ -57,14 +58,16 @@ def report(connection: Connection, result: Json, candidate: Json, place: str) ->
         outcome=Code(list="hit-outcome", value="confirmed"),
         report=HitReport(place=Place(text=place), time=Timestamp(seconds=seconds, nanos=nanos)),
     )
-    stub, request = HitServiceStub(connection.channel), ReportHitRequest(context=connection.context(), hit=hit)
-    return retried(lambda: stub.Report(request, timeout=TIMEOUT_S)).hit.id
+    request = ReportHitRequest(context=connection.context(), hit=hit)
+    return retried(
+        lambda: HitServiceStub(connection.next_channel()).Report(request, timeout=TIMEOUT_S, wait_for_ready=False)
+    ).hit.id
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("config", type=Path, help="a partner's configuration file of alertctl")
-    parser.add_argument("--address", help="host:port of the load balancer; default: the first seed")
+    parser.add_argument("--address", help="host:port of the load balancer; default: the seeds in turn")
     commands = parser.add_subparsers(dest="command", required=True)
     commands.add_parser("search", help="read a JSON query from each line, and print results keyed by line number")
     hit = commands.add_parser("report", help="read results of 'search', and report one confirmed alert in them")
