@@ -1,8 +1,14 @@
 //! The change feed as flat events.
 
-use std::{collections::VecDeque, time::SystemTime};
+use std::{
+    collections::VecDeque,
+    future::poll_fn,
+    pin::Pin,
+    task::{Context, Poll, ready},
+    time::SystemTime,
+};
 
-use futures::StreamExt;
+use futures::{Stream, StreamExt};
 
 use crate::{
     AlertClient, BoxFuture, Error, ExportStream, Gap, Gaps, WatchStream, codes,
@@ -90,7 +96,7 @@ impl IntoFuture for FeedOptions {
                 }
             };
             let mut feed = Feed { client, filter, source, gaps, cursor, queued: VecDeque::new(), end: None };
-            feed.receive().await?;
+            poll_fn(|context| feed.poll_receive(context)).await?;
             if matches!(self.start, Start::Now) {
                 // The first message fixes the start. Its changes were made before this future returns.
                 feed.cursor = feed.queued.drain(..).next_back().map(|(_, cursor)| cursor).unwrap_or_default();
@@ -104,7 +110,7 @@ fn watch(client: &AlertClient, cursor: Vec<u8>, filter: Option<pb::AlertFilter>)
     Source::Watch(client.watch(pb::WatchRequest { context: None, cursor, filter }))
 }
 
-/// A running feed.
+/// A running feed. As a [`Stream`], it ends after its first error.
 pub struct Feed {
     client: AlertClient,
     filter: Option<pb::AlertFilter>,
@@ -124,18 +130,8 @@ impl Feed {
     /// `TOKEN_INVALID`, `TOKEN_EPOCH` or `TOKEN_FROM_FUTURE`, start again
     /// [`with_stored`](FeedOptions::with_stored) and an empty copy.
     pub async fn next(&mut self) -> Result<Event, Error> {
-        loop {
-            while let Some((event, cursor)) = self.queued.pop_front() {
-                self.cursor = cursor;
-                if let Some(event) = event {
-                    return Ok(event);
-                }
-            }
-            if let Some(error) = &self.end {
-                return Err(error.clone());
-            }
-            self.end = self.receive().await.err();
-        }
+        let event = StreamExt::next(self).await;
+        event.unwrap_or_else(|| Err(self.end.clone().expect("the stream ends only after an error")))
     }
 
     /// The position after the last event that was returned.
@@ -154,14 +150,14 @@ impl Feed {
         }
     }
 
-    async fn receive(&mut self) -> Result<(), Error> {
+    fn poll_receive(&mut self, context: &mut Context<'_>) -> Poll<Result<(), Error>> {
         let unknown = || Error::protocol("the feed has an unknown kind of message; upgrade this client");
         let message = match &mut self.source {
-            Source::Watch(messages) => messages.next().await.ok_or_else(unknown)??,
+            Source::Watch(messages) => ready!(messages.poll_next_unpin(context)).ok_or_else(unknown)??,
             Source::Export(pages) => {
-                let page = pages.next().await.ok_or_else(unknown)??;
+                let page = ready!(pages.poll_next_unpin(context)).ok_or_else(unknown)??;
                 self.queue_stored(page);
-                return Ok(());
+                return Poll::Ready(Ok(()));
             }
         };
         let gaps = self.gaps.take();
@@ -180,8 +176,30 @@ impl Feed {
                 let event = if gaps.is_empty() { caught_up } else { Some(Event::Incomplete(gaps)) };
                 self.queued.push_back((event, progress.cursor));
             }
-            Item::Restart(restart) => return Err(Error::local(codes::TOKEN_INVALID, restart.how)),
+            Item::Restart(restart) => return Poll::Ready(Err(Error::local(codes::TOKEN_INVALID, restart.how))),
         }
-        Ok(())
+        Poll::Ready(Ok(()))
+    }
+}
+
+impl Stream for Feed {
+    type Item = Result<Event, Error>;
+
+    fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Self::Item>> {
+        loop {
+            while let Some((event, cursor)) = self.queued.pop_front() {
+                self.cursor = cursor;
+                if let Some(event) = event {
+                    return Poll::Ready(Some(Ok(event)));
+                }
+            }
+            if self.end.is_some() {
+                return Poll::Ready(None);
+            }
+            if let Err(error) = ready!(self.poll_receive(context)) {
+                self.end = Some(error.clone());
+                return Poll::Ready(Some(Err(error)));
+            }
+        }
     }
 }

@@ -1,11 +1,13 @@
 //! A bureau's service on the typed API.
 
 use alert_client::{
-    AlertClient, codes, futures,
-    pb::{Alert, AlertState, Contact, Core, Identity, IdentityDocument, NameForm, Owner, Source},
+    AlertClient, StreamExt, codes, futures,
+    pb::{
+        Alert, AlertState, Contact, Core, Identity, IdentityDocument, NameForm, Owner, Source, SuspendAgreementRequest,
+    },
     typed::{Event, Query, Verdict},
 };
-use alert_testkit::TestStore;
+use alert_testkit::{TestStore, samples};
 
 async fn create_wanted(bureau: &AlertClient) -> String {
     let owner = Owner::new("GB", "nca", Contact::staffed_24h("Fugitives desk", "+44 20 7946 0100"));
@@ -54,6 +56,22 @@ async fn a_feed_refuses_an_empty_cursor_and_can_begin_with_the_stored_alerts() {
     assert!(matches!(feed.next().await.unwrap(), Event::CaughtUp(_)) && !feed.cursor().is_empty());
     bureau.cancel_alert(&id, "located").await.unwrap();
     while !matches!(feed.next().await.unwrap(), Event::Changed(changed, _) if changed == id) {}
+}
+
+#[tokio::test]
+async fn a_feed_is_a_stream_that_ends_after_an_error() {
+    let store = TestStore::start();
+    let agreement = samples::agreement("FR");
+    let partner = store.partner(agreement.clone()).await;
+    let id = store.create(samples::stolen_passport("GB", "QV1000011")).await;
+    let mut feed = partner.feed().with_stored().await.unwrap();
+    let first: Vec<_> = feed.by_ref().take(2).map(Result::unwrap).collect().await;
+    assert!(matches!(&first[..], [Event::Changed(stored, _), Event::CaughtUp(_)] if *stored == id), "{first:?}");
+
+    let request = SuspendAgreementRequest { agreement_id: agreement.id, reason: "review".into(), ..Default::default() };
+    store.policy().suspend_agreement(request).await.unwrap();
+    let errors: Vec<_> = feed.by_ref().filter_map(async |it| it.err()).collect().await;
+    assert_eq!(Vec::from_iter(errors.iter().map(|it| &it.code)), [&feed.next().await.unwrap_err().code]);
 }
 
 #[test]
