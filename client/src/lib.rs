@@ -6,8 +6,9 @@
 //!
 //! Start with [`typed`]: searches, hit reports and the feed.
 //!
-//! [`Admin`] administers the cluster. [`present`] formats responses for an officer, and `json` converts records to and
-//! from JSON. The messages in [`pb`] have short constructors, such as [`pb::Query::person`].
+//! [`Admin`] administers the cluster. [`state`] judges a cluster, a source or an agreement. [`present`] formats
+//! responses for an officer, and `json` converts records to and from JSON. The messages in [`pb`] have short
+//! constructors, such as [`pb::Query::person`].
 //!
 //! | Feature | Default | Adds |
 //! |---|---|---|
@@ -46,6 +47,7 @@ mod routing;
 pub mod screening;
 mod service;
 mod session;
+pub mod state;
 mod stream;
 pub mod typed;
 

@@ -1,10 +1,11 @@
 //! `alertctl agreement`.
 
-use std::path::PathBuf;
+use std::{path::PathBuf, time::SystemTime};
 
 use alert_client::{
     pb::{self, preview_policy_request::Change},
     present,
+    state::{Standing, agreement_warning},
 };
 use clap::{Args, Subcommand};
 
@@ -176,8 +177,7 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
 }
 
 fn warn_of_lapse(agreement: &pb::Agreement) {
-    let now_ms = jiff::Timestamp::now().as_millisecond().unsigned_abs();
-    if let Some(warning) = alert_base::lapse::warning(agreement, now_ms) {
+    if let Some(warning) = agreement_warning(agreement, SystemTime::now()) {
         crate::output::say(format_args!("warning: {warning}"));
     }
 }
@@ -295,11 +295,15 @@ async fn list(app: &App) -> Result<Exit, Failure> {
 }
 
 fn state(agreement: &pb::Agreement) -> String {
-    let has_lapsed = agreement.valid_until.is_some_and(|until| until.seconds <= jiff::Timestamp::now().as_second());
-    match agreement.state() {
-        pb::AgreementState::Active if has_lapsed => "lapsed".into(),
-        state => state.as_str_name().trim_start_matches("AGREEMENT_STATE_").to_lowercase(),
+    match Standing::of(agreement, SystemTime::now()) {
+        Standing::NotYetInForce => "not yet in force",
+        Standing::InForce => "active",
+        Standing::Lapsed => "lapsed",
+        Standing::Suspended => "suspended",
+        Standing::Ended => "ended",
+        Standing::Unknown => "unknown",
     }
+    .to_owned()
 }
 
 fn values(codes: &[pb::Code]) -> String {

@@ -45,7 +45,6 @@ pub mod sources;
 pub mod statistics;
 pub mod status;
 pub mod status_text;
-mod status_verdict;
 pub mod subject_access;
 pub mod undo;
 pub mod watch;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use alert_client::{Gap, pb, present};
+use alert_client::{Gap, pb, present, state::Freshness};
 use clap::{Args, Subcommand};
 use jiff::{Span, SpanRelativeTo, Timestamp};
 
@@ -91,32 +91,13 @@ pub async fn run(app: &App, arguments: Sources) -> Result<Exit, Failure> {
         ["SOURCE", "AUTHORITY", "STATE", "LIST DATE", "LAST COMPLETE SYNC", "AGE", "MAX AGE", "ENTRIES", "REJECTED"];
     // Most callers get no count of rejections.
     let gaps = Vec::from_iter(gaps.take().into_iter().filter(|gap| gap.code == Gap::ENTRIES_REJECTED));
-    let marked = |record: &pb::SourceRecord| {
-        let mut cells = row(record);
-        if gaps.iter().any(|gap| gap.source == record.source) {
-            cells[2] = INCOMPLETE.to_owned();
-        }
-        cells
-    };
-    app.output.message(&answer, |answer| table(head, answer.sources.iter().map(marked)))?;
+    app.output.message(&answer, |answer| table(head, answer.sources.iter().map(|it| row(it, &gaps))))?;
     if !gaps.is_empty() {
         crate::output::say(present::gaps(&gaps));
     }
-    let is_whole = gaps.is_empty() && answer.sources.iter().all(|source| state(source) == FRESH);
+    let is_whole =
+        gaps.is_empty() && answer.sources.iter().all(|source| Freshness::of(source, &gaps) == Freshness::Fresh);
     Ok(if is_change || is_whole { Exit::Ok } else { Exit::Partial })
-}
-
-const FRESH: &str = "fresh";
-const INCOMPLETE: &str = "INCOMPLETE";
-
-fn state(record: &pb::SourceRecord) -> &'static str {
-    match record.last_sync.unwrap_or_default().rejected {
-        rejected if record.is_stale && (record.synced_at.is_some() || rejected == 0 && !record.is_unfinished) => {
-            "STALE"
-        }
-        0 if !record.is_unfinished => FRESH,
-        _ => INCOMPLETE,
-    }
 }
 
 /// The day of a time in UTC.
@@ -124,14 +105,19 @@ pub fn day(time: &prost_types::Timestamp) -> String {
     time.to_string().split('T').next().unwrap_or_default().to_owned()
 }
 
-pub fn row(record: &pb::SourceRecord) -> [String; 9] {
+pub fn row(record: &pb::SourceRecord, gaps: &[Gap]) -> [String; 9] {
     let (sync, synced_at) = (record.last_sync.unwrap_or_default(), record.synced_at);
     // The store sends zeros to a caller that may not see the counts.
     let count = |count: u64| if sync.entries == 0 && count == 0 { "-".to_owned() } else { count.to_string() };
     [
         record.source.clone(),
         record.authority.clone(),
-        state(record).to_owned(),
+        match Freshness::of(record, gaps) {
+            Freshness::Fresh => "fresh",
+            Freshness::Stale => "STALE",
+            Freshness::Incomplete => "INCOMPLETE",
+        }
+        .to_owned(),
         sync.list_date.as_ref().map_or("-".to_owned(), day),
         synced_at.as_ref().map_or("never".to_owned(), present::time),
         synced_at.map_or("-".to_owned(), |at| age(Timestamp::now().as_second().saturating_sub(at.seconds))),

@@ -2,13 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use alert_client::{Error, json, pb, present};
+use alert_client::{
+    Error, json, pb, present,
+    state::{ClusterVerdict, Evidence, Health},
+};
 use futures::future::join_all;
 
 use super::{
     cluster::{NO_CLUSTER, STATUS_PATIENCE},
     status_text::{Member, one, overview},
-    status_verdict::{Evidence, Verdict},
 };
 use crate::{
     App,
@@ -33,11 +35,11 @@ pub async fn run(app: &App, Status { strict }: Status) -> Result<Exit, Failure> 
         let answer = admin.status().await?;
         let versions = admin.versions().await.ok();
         let evidence = Evidence { statuses: vec![&answer], ..Evidence::default() };
-        let verdict = Verdict::of(evidence, strict, &super::membership::names(&answer.members));
-        app.output.value(&verdict.add_to(node_json(&answer, versions.as_ref())), || {
+        let verdict = ClusterVerdict::of(evidence, strict, &super::membership::names(&answer.members));
+        app.output.value(&with_verdict(&verdict, node_json(&answer, versions.as_ref())), || {
             one(&address, &present::escaped(&answer), versions.as_ref())
         })?;
-        return Ok(verdict.exit());
+        return Ok(exit(&verdict));
     }
     let topology = admin.topology().await?;
     if topology.nodes.is_empty() {
@@ -74,8 +76,8 @@ pub async fn run(app: &App, Status { strict }: Status) -> Result<Exit, Failure> 
     }
     let answers = statuses.iter().flatten().collect();
     let evidence = Evidence { statuses: answers, silent, separate: &separate, differences: &differences };
-    let verdict = Verdict::of(evidence, strict, &names);
-    app.output.value(&verdict.add_to(value), || {
+    let verdict = ClusterVerdict::of(evidence, strict, &names);
+    app.output.value(&with_verdict(&verdict, value), || {
         let members = topology.nodes.iter().zip(&statuses).zip(&versions);
         let members = members.map(|((node, status), versions)| Member { node, status, versions: versions.as_ref() });
         let warnings = Vec::from_iter(observed.iter().flatten().flat_map(|it| &it.warnings));
@@ -98,9 +100,23 @@ pub async fn run(app: &App, Status { strict }: Status) -> Result<Exit, Failure> 
              docs/operating.md#separate-clusters",
             separate.join(", ")
         );
-        return Err(Failure { exit: verdict.exit(), message });
+        return Err(Failure { exit: exit(&verdict), message });
     }
-    Ok(verdict.exit())
+    Ok(exit(&verdict))
+}
+
+fn exit(verdict: &ClusterVerdict) -> Exit {
+    match verdict.health {
+        Health::Healthy => Exit::Ok,
+        Health::Degraded | Health::Down | Health::Unknown => Exit::Partial,
+        Health::Split => Exit::Failed,
+    }
+}
+
+fn with_verdict(verdict: &ClusterVerdict, mut object: serde_json::Value) -> serde_json::Value {
+    object["verdict"] = verdict.name().into();
+    object["reasons"] = verdict.reasons.clone().into();
+    object
 }
 
 fn differing_settings(topology: &pb::Topology, reports: &[Result<pb::AccessReport, Error>]) -> Vec<String> {

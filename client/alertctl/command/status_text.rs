@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use alert_client::{Error, pb, present};
+use alert_client::{
+    Error, pb, present,
+    state::{ClusterVerdict, Health},
+};
 use alert_proto::NodeNames;
 
-use super::{
-    cluster::member_table,
-    status_verdict::{Health, Verdict},
-};
+use super::cluster::member_table;
 use crate::output::{facts, table};
 
 /// One member's answers.
@@ -54,7 +54,7 @@ pub fn notes(statuses: &[&pb::StatusResponse], warnings: &[&pb::NodeWarning], na
 }
 
 /// The verdict in two sentences.
-fn summary(members: &[Member<'_>], verdict: &Verdict, names: &NodeNames) -> String {
+fn summary(members: &[Member<'_>], verdict: &ClusterVerdict, names: &NodeNames) -> String {
     let answers = Vec::from_iter(members.iter().flat_map(|it| it.status));
     let ready = Vec::from_iter(answers.iter().filter(|it| it.ready));
     let silent = Vec::from_iter(members.iter().filter(|it| it.status.is_err()).map(|it| names.of(it.node.node_id)));
@@ -81,7 +81,7 @@ pub fn overview(
     topology: &pb::Topology,
     members: &[Member<'_>],
     warnings: &[&pb::NodeWarning],
-    verdict: &Verdict,
+    verdict: &ClusterVerdict,
     names: &NodeNames,
 ) -> String {
     let answers = Vec::from_iter(members.iter().flat_map(|it| it.status));

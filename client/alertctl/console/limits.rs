@@ -20,6 +20,8 @@ pub const UPLOAD_FILES_MAX: usize = 100;
 pub const ROWS_MAX: usize = 2000;
 /// Deadline of a call that a page can do without: one node's status.
 pub const PROBE_DEADLINE: Duration = Duration::from_secs(2);
+/// The same under a longer `--deadline`. A sample has up to three such calls in turn, and `live.js` waits 15 s for it.
+pub const PROBE_DEADLINE_MAX: Duration = Duration::from_secs(4);
 /// The cluster page samples the nodes at most this often, however many tabs show it.
 pub const SAMPLE_INTERVAL_MIN: Duration = Duration::from_secs(1);
 /// The period that the plots show.

@@ -64,7 +64,10 @@ pub fn candidate_sheet(found: &pb::Candidate) -> Sheet {
     }
     line("why", found.explanation.as_ref().map(why).unwrap_or_default());
     line("owner", found.owner.clone().map(owner).unwrap_or_default());
-    line("photo", if found.has_photo { "yes, fetch it with the record" } else { "none" }.to_owned());
+    // It is also false if the caller may not see photographs.
+    if found.has_photo {
+        line("photo", "yes, fetch it with the record".to_owned());
+    }
     let source = found
         .source
         .as_ref()

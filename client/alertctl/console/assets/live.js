@@ -21,8 +21,10 @@ function element(id, page = document) {
 /** @returns {Promise<boolean>} false if the console did not respond with the page */
 async function refresh() {
   try {
-    const { path = "", cursor } = element("live").dataset;
-    const body = cursor && Date.now() - loadedAt < RELOAD_MS ? new URLSearchParams({ cursor }) : null;
+    const { path = "", fields } = element("live").dataset;
+    const form = new URLSearchParams(fields);
+    if (Date.now() - loadedAt >= RELOAD_MS) form.delete("cursor");
+    const body = form.size > 0 ? form : null;
     const response = await fetch(path, {
       method: body ? "POST" : "GET",
       body,
@@ -36,7 +38,7 @@ async function refresh() {
       if (focused) document.getElementById(focused.id)?.focus();
       loadedAt = Date.now();
     } else {
-      element("live").dataset.cursor = fresh.dataset.cursor ?? "";
+      element("live").dataset.fields = fresh.dataset.fields ?? "";
     }
     return true;
   } catch {

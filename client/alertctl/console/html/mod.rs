@@ -60,9 +60,10 @@ pub fn frame(console: &Console<'_>, page: &Page) -> Markup {
     }
 }
 
-/// Content that `live.js` keeps up to date from `path`. It posts a `cursor` back, and keeps the content if the response
-/// has none.
-pub fn live(path: &str, cursor: &str, content: Markup) -> Markup {
+/// Content that `live.js` keeps up to date from `path`. It posts `fields` back, and keeps the content if the response
+/// has none. Once a minute, it leaves out the field `cursor`.
+pub fn live(path: &str, fields: &[(&str, &str)], content: Markup) -> Markup {
+    let fields = form_urlencoded::Serializer::new(String::new()).extend_pairs(fields).finish();
     html! {
         label.choice.pause { input #pause type="checkbox"; "Pause updates" }
         p #announcement .unseen role="status" {}
@@ -71,7 +72,7 @@ pub fn live(path: &str, cursor: &str, content: Markup) -> Markup {
                 p { "This page is out of date. Check that " code { "alertctl console" } " is running." }
             }))
         }
-        div #live data-path=(path) data-cursor=(cursor) { (content) }
+        div #live data-path=(path) data-fields=(fields) { (content) }
         script type="module" src="live.js" {}
     }
 }

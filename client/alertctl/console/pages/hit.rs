@@ -5,7 +5,7 @@ use alert_cluster_config::identity::roles::BUREAU;
 use maud::{Markup, html};
 use uuid::Uuid;
 
-use super::candidates;
+use super::{candidates, hit_news};
 use crate::{
     console::{
         Console,
@@ -55,10 +55,11 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
             let hit = response.hit.unwrap_or_default();
             let deliveries = Deliveries::after_write(client, &hit).await;
             let entry = inbox::entry(client, &hit).await;
-            notices = unread(console, &entry);
+            notices = html! { (hit_news::watch(&hit)) (unread(console, &entry)) };
             // The owner abroad answers a hit that has reached it.
             may_answer &= entry.due_at.is_some() && (!deliveries.is_foreign(&hit) || deliveries.is_waiting(&hit));
             content(
+                console,
                 &pb::Hit { answer_due_at: entry.due_at.or(hit.answer_due_at), ..hit },
                 Words::of(&entry),
                 &deliveries,
@@ -82,8 +83,6 @@ pub fn unread(console: &Console<'_>, entry: &pb::InboxEntry) -> Markup {
     if notices.is_empty() {
         return html! {};
     }
-    let reporter = (hit.reported_by.unwrap_or_default().code, hit.reporting_authority.unwrap_or_default().value);
-    let is_reporter = console.caller().is_none_or(|it| (&it.country, &it.authority) == (&reporter.0, &reporter.1));
     let button = html! {
         input type="hidden" name="hit" value=(hit.id);
         input type="hidden" name="notices" value=(inbox::ids(&notices));
@@ -91,9 +90,15 @@ pub fn unread(console: &Console<'_>, entry: &pb::InboxEntry) -> Markup {
     };
     let body = html! {
         @for notice in &notices { p { strong { (notice.heading) } br; (notice.text) } }
-        @if is_reporter { (post("hit", button)) } @else { p { "The reporter has not confirmed reading this." } }
+        @if is_reporter(console, &hit) { (post("hit", button)) } @else { p { "The reporter has not confirmed reading this." } }
     };
     panel(Tone::Caution, &count(notices.len(), "unread notice"), body)
+}
+
+fn is_reporter(console: &Console<'_>, hit: &pb::Hit) -> bool {
+    let (party, authority) = (hit.reported_by.clone(), hit.reporting_authority.clone());
+    let reporter = (&party.unwrap_or_default().code, &authority.unwrap_or_default().value);
+    console.caller().is_none_or(|it| (&it.country, &it.authority) == reporter)
 }
 
 async fn mark_as_read(client: &AlertClient, form: &Form) -> Result<pb::HitResponse, Error> {
@@ -114,7 +119,7 @@ async fn send(client: &AlertClient, form: &Form) -> Result<pb::HitResponse, Erro
     }
 }
 
-fn content(hit: &pb::Hit, words: Words, deliveries: &Deliveries) -> Markup {
+fn content(console: &Console<'_>, hit: &pb::Hit, words: Words, deliveries: &Deliveries) -> Markup {
     html! {
         (undelivered(hit, deliveries).unwrap_or_default())
         (facts([
@@ -131,6 +136,10 @@ fn content(hit: &pb::Hit, words: Words, deliveries: &Deliveries) -> Markup {
             input type="hidden" name="version" value=(hit.version_seen);
             input type="hidden" name="search-id" value=(hit.search_id);
             input type="hidden" name="traveller" value=(candidates::traveller_field(hit.traveller.as_ref()));
+            // The alert may be visible only for the purpose that it was found for.
+            @if let Some(purpose) = hit.purpose.as_ref().filter(|_| is_reporter(console, hit)) {
+                input type="hidden" name="purpose" value=(purpose.value);
+            }
             button.secondary { "Open the record (new tab)" }
         }
         h2 { "Conversation" }

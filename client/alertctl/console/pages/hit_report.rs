@@ -5,7 +5,7 @@ use std::time::SystemTime;
 use alert_client::{AlertClient, Error, codes, pb, present};
 use maud::{Markup, html};
 
-use super::{candidates, hit, hits};
+use super::{candidates, hit, hit_news, hits};
 use crate::{
     arguments::{
         code_if, {self},
@@ -82,7 +82,7 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
     // The request id covers concurrent submissions, but the store forgets it after an hour.
     // A failed lookup must not keep a hit from being reported.
     if let Ok(Some(earlier)) = earlier(client, &context, &hit, |it| repeats(&hit, it)).await {
-        return again(&form, already_reported(&earlier));
+        return again(&form, already_reported(console, &earlier));
     }
     let keyed = pb::CallContext { request_id: Some(request_id(&hit)), ..context.clone() };
     let mut error = match client.report_hit(pb::ReportHitRequest { context: Some(keyed), hit: Some(hit.clone()) }).await
@@ -94,10 +94,7 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
                 panel(Tone::Clear, "Hit reported", html! { p { "The alert's owner can now read your report." } })
             });
             let next = html! { p { "The answer will appear under " a href="hits" { "Hits" } "." } };
-            return page(
-                &form,
-                html! { (hit::unread(console, &inbox::plain(&hit))) (done) (next) (hit::details(&hit)) },
-            );
+            return page(&form, html! { (notices(console, &hit)) (done) (next) (hit::details(&hit)) });
         }
         Err(error) => error,
     };
@@ -105,7 +102,7 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
         // The request id has the traveller. Before feature version 6, the stored hit has none.
         let is_repeated = |it: &pb::Hit| repeats(&hit, it) || it.traveller.is_none() && has_same_outcome(&hit, it);
         match earlier(client, &context, &hit, is_repeated).await {
-            Ok(Some(earlier)) => return again(&form, already_reported(&earlier)),
+            Ok(Some(earlier)) => return again(&form, already_reported(console, &earlier)),
             Ok(None) => {}
             // An earlier submission arrived, and its result is unknown.
             Err(_) => error.maybe_applied = true,
@@ -193,11 +190,20 @@ fn has_same_outcome(hit: &pb::Hit, stored: &pb::Hit) -> bool {
     stored.search_id == hit.search_id && stored.outcome == hit.outcome
 }
 
-fn already_reported(stored: &pb::Hit) -> Markup {
+fn notices(console: &Console<'_>, hit: &pb::Hit) -> Markup {
+    html! { (hit_news::watch(hit)) (hit::unread(console, &inbox::plain(hit))) }
+}
+
+fn already_reported(console: &Console<'_>, stored: &pb::Hit) -> Markup {
     let advice = html! {
         p { "This report is stored, and has not been changed. To add to it, open it under " a href="hits" { "Hits" } "." }
     };
-    html! { (panel(Tone::Found, "Already reported", advice)) (hit::details(stored)) h2 { "Report another outcome" } }
+    html! {
+        (notices(console, stored))
+        (panel(Tone::Found, "Already reported", advice))
+        (hit::details(stored))
+        h2 { "Report another outcome" }
+    }
 }
 
 #[cfg(test)]

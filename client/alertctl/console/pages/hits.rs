@@ -53,26 +53,35 @@ fn overdue_s(entry: &pb::InboxEntry, now_s: i64) -> Option<i64> {
     (now_s >= due.seconds).then(|| now_s - due.seconds)
 }
 
+/// The next cursor, and what has changed since the one in `form`. `None` means that anything may have.
+pub async fn changes(client: &AlertClient, form: &Form) -> (String, Option<pb::HitChanges>) {
+    let cursor = HEXLOWER.decode(form.get("cursor").as_bytes()).unwrap_or_default();
+    let changes = client.hit_changes(pb::ListHitChangesRequest { cursor, ..Default::default() }).await.ok();
+    let cursor = changes.as_ref().map(|changes| HEXLOWER.encode(&changes.cursor)).unwrap_or_default();
+    (cursor, changes.filter(|changes| !changes.is_reset))
+}
+
 /// With a cursor in `form`, the page is empty unless a hit or a finding has changed. So an idle tab adds nothing to the
 /// audit log.
 pub async fn inbox(console: &Console<'_>, form: &Form) -> Page {
     let (client, now_s) = (&console.app.client, Timestamp::now().as_second());
     let page = |body| Page { title: "Hits", section: "hits", body };
-    let cursor = HEXLOWER.decode(form.get("cursor").as_bytes()).unwrap_or_default();
-    let changes = client.hit_changes(pb::ListHitChangesRequest { cursor, ..Default::default() }).await.ok();
-    let cursor = changes.as_ref().map(|changes| HEXLOWER.encode(&changes.cursor)).unwrap_or_default();
-    if changes.is_some_and(|changes| !changes.is_reset && changes.hit_ids.is_empty() && changes.finding_ids.is_empty())
-    {
-        return page(live("hits", &cursor, html! {}));
+    let (cursor, changes) = changes(client, form).await;
+    if changes.is_some_and(|changes| changes.hit_ids.is_empty() && changes.finding_ids.is_empty()) {
+        return page(live("hits", &[("cursor", &cursor)], html! {}));
     }
     page(match load(client, now_s).await {
         Ok((response, deliveries)) => {
             let findings = finding::open(response.open_findings, findings::open(client, &response, ROWS_MAX).await);
-            live("hits", &cursor, html! { (unread(&response)) (findings) (content(response, &deliveries, now_s)) })
+            live(
+                "hits",
+                &[("cursor", &cursor)],
+                html! { (unread(&response)) (findings) (content(response, &deliveries, now_s)) },
+            )
         }
         Err(error) if error.code == codes::NOT_PERMITTED => panel::failure("The hits could not be listed", error),
         Err(error) => {
-            live("hits", "", live_panel(Tone::Failed, "The hits could not be listed", panel::cause(&error.into())))
+            live("hits", &[], live_panel(Tone::Failed, "The hits could not be listed", panel::cause(&error.into())))
         }
     })
 }

@@ -5,6 +5,7 @@ mod candidates;
 pub mod cluster;
 mod finding;
 mod hit;
+mod hit_news;
 mod hit_report;
 mod hits;
 mod policy;
@@ -81,6 +82,7 @@ pub async fn post(console: &Console<'_>, path: &str, form: Form) -> Option<Page>
         "report" => hit_report::submit(console, form).await,
         "hits" => hits::inbox(console, &form).await,
         "hit" => hit::submit(console, form).await,
+        "hit-news" => hit_news::refresh(console, &form).await,
         "finding" => finding::submit(console, form).await,
         "who-saw" => audit::submit(audit::Kind::WhoSaw, console, form).await,
         "requests" => audit::submit(audit::Kind::Requests, console, form).await,

@@ -1,8 +1,12 @@
 //! Agreements, and the ages of the sources.
 
-use alert_client::{pb, present};
+use std::time::SystemTime;
+
+use alert_client::{
+    Gap, pb, present,
+    state::{Freshness, Standing, agreement_warning},
+};
 use futures::{StreamExt, stream};
-use jiff::Timestamp;
 use maud::{Markup, html};
 
 use crate::{
@@ -62,15 +66,16 @@ pub async fn agreements(console: &Console<'_>) -> Page {
 }
 
 fn agreement(agreement: &pb::Agreement, progress: Markup) -> Markup {
-    let now_s = Timestamp::now().as_second();
-    let (tone, state) = match agreement.state() {
-        pb::AgreementState::Suspended => (Tone::Caution, "Suspended"),
-        pb::AgreementState::Ended if agreement.purge_proof.is_none() => (Tone::Caution, "Ended, purge not proved"),
-        pb::AgreementState::Ended => (Tone::Found, "Ended"),
-        pb::AgreementState::Unspecified => (Tone::Caution, "State not known"),
-        _ if agreement.valid_from.is_some_and(|from| now_s < from.seconds) => (Tone::Found, "Not yet in force"),
-        _ if agreement.valid_until.is_some_and(|until| now_s >= until.seconds) => (Tone::Caution, "Lapsed"),
-        pb::AgreementState::Active => (Tone::Clear, "In force"),
+    let warning = agreement_warning(agreement, SystemTime::now());
+    let (tone, state) = match Standing::of(agreement, SystemTime::now()) {
+        Standing::Suspended => (Tone::Caution, "Suspended"),
+        Standing::Ended if agreement.purge_proof.is_none() => (Tone::Caution, "Ended, purge not proved"),
+        Standing::Ended => (Tone::Found, "Ended"),
+        Standing::Unknown => (Tone::Caution, "State not known"),
+        Standing::NotYetInForce => (Tone::Found, "Not yet in force"),
+        Standing::Lapsed => (Tone::Caution, "Lapsed"),
+        Standing::InForce if warning.is_some() => (Tone::Caution, "In force, but lapses soon"),
+        Standing::InForce => (Tone::Clear, "In force"),
     };
     let values = |codes: &[pb::Code]| Vec::from_iter(codes.iter().map(|code| code.value.replace('-', " "))).join(", ");
     let or = |text: String, empty: &str| if text.is_empty() { empty.to_owned() } else { text };
@@ -81,6 +86,7 @@ fn agreement(agreement: &pb::Agreement, progress: Markup) -> Markup {
     html! {
         article.candidate {
             h2 { (present::one_line(&agreement.id)) " " (tag(tone, state)) }
+            @if warning.is_some() { (panel::list(warning)) }
             (facts([
                 ("Partner", present::country(&agreement.partner.clone().unwrap_or_default())),
                 ("Authorities", or(values(&agreement.authorities), "All")),
@@ -133,8 +139,9 @@ fn feed(acknowledgements: &[pb::FeedAcknowledgement]) -> Markup {
 }
 
 pub async fn sources(console: &Console<'_>) -> Page {
-    let body = match console.app.client.sources(pb::ListSourcesRequest::default()).await {
-        Ok(response) => source_ages(&response),
+    let (client, gaps) = console.app.client.with_gaps();
+    let body = match client.sources(pb::ListSourcesRequest::default()).await {
+        Ok(response) => source_ages(&response, &gaps.take()),
         Err(error) => panel::failure("The sources could not be listed", error),
     };
     let followed = match console.app.client.exchange(Default::default()).await {
@@ -150,14 +157,19 @@ pub async fn sources(console: &Console<'_>) -> Page {
     Page { title: "Sources", section: "sources", body: html! { (followed) (body) } }
 }
 
-fn source_ages(response: &pb::ListSourcesResponse) -> Markup {
-    let stale = response.sources.iter().filter(|source| source.is_stale).count();
+fn source_ages(response: &pb::ListSourcesResponse, gaps: &[Gap]) -> Markup {
+    let counted = |state| response.sources.iter().filter(|it| Freshness::of(it, gaps) == state).count();
+    let (stale, incomplete) = (counted(Freshness::Stale), counted(Freshness::Incomplete));
     let rows = html! {
         @for source in &response.sources {
-            @let [name, authority, _, ages @ ..] = sources::row(source);
+            @let [name, authority, _, ages @ ..] = sources::row(source, gaps);
             tr {
                 (cells([name, authority]))
-                td { (if source.is_stale { tag(Tone::Caution, "Stale") } else { tag(Tone::Clear, "Fresh") }) }
+                td { (match Freshness::of(source, gaps) {
+                    Freshness::Fresh => tag(Tone::Clear, "Fresh"),
+                    Freshness::Stale => tag(Tone::Caution, "Stale"),
+                    Freshness::Incomplete => tag(Tone::Caution, "Incomplete"),
+                }) }
                 (cells(ages))
             }
         }
@@ -170,10 +182,34 @@ fn source_ages(response: &pb::ListSourcesResponse) -> Markup {
                 p { "Searches are incomplete until the authority runs " code { "alertctl sync" } "." }
             }))
         }
+        @if incomplete > 0 {
+            (panel(Tone::Caution, &count(incomplete, "incomplete source"), html! {
+                p { "Searches are incomplete until a sync has stored every entry of the list." }
+            }))
+        }
         @if response.sources.is_empty() {
             p { "No synchronised list is visible to you." }
         } @else {
             (table("Synchronised lists", &head, rows))
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::*;
+
+    #[test]
+    fn nothing_is_green_that_needs_attention() {
+        let valid_until = Some((SystemTime::now() + Duration::from_secs(36 * 3600)).into());
+        let lapsing = pb::Agreement { state: pb::AgreementState::Active.into(), valid_until, ..Default::default() };
+        let last_sync = Some(pb::SourceSync { entries: 31, rejected: 1, ..Default::default() });
+        let sources = vec![pb::SourceRecord { last_sync, ..Default::default() }];
+        let sources = source_ages(&pb::ListSourcesResponse { sources, ..Default::default() }, &[]);
+        for (page, expected) in [(agreement(&lapsing, html! {}), "renew or end it"), (sources, "1 incomplete source")] {
+            assert!(page.0.contains(expected) && !page.0.contains(Tone::Clear.class()), "{}", page.0);
         }
     }
 }

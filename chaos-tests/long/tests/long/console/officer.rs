@@ -53,7 +53,8 @@ fn search(browser: &mut Browser, values: &[(&str, &str)]) {
 
 /// The heading, colour, border and icon of the first panel.
 fn verdict(browser: &mut Browser) -> Vec<serde_json::Value> {
-    let looks = "{ const panel = document.querySelector('.panel'), style = getComputedStyle(panel);
+    let looks = "{ const panel = [...document.querySelectorAll('.panel')].find((it) => it.checkVisibility());
+        const style = getComputedStyle(panel);
         [panel.querySelector('h2').textContent, style.borderColor, style.borderStyle,
          panel.querySelector('svg').innerHTML] }";
     browser.eval(looks).as_array().unwrap().clone()
@@ -314,12 +315,17 @@ async fn travellers_have_their_own_hits_and_only_a_button_marks_a_notice_as_read
     browser.click(&format!("#hit-{}", hits[1].id));
     desk.done("bureau", Form::Table, &["cancel", &alert_id, "--reason", "revoked", "--yes"]);
     browser.fill(&[("text", "She is still here.")]);
+    browser.shows(&["1 new notice"]);
+    let ended = "This alert has ended, or is no longer available";
+    assert_eq!(verdict(&mut browser)[0], ended, "without a reload");
+    browser.inspect("new-notice");
     browser.click("#say");
     browser.shows(&["Your message is stored", "This alert has ended", "no. 1 of flight.csv"]);
-    assert_eq!(verdict(&mut browser)[0], "1 unread notice");
+    browser.shows(&["1 unread notice"]);
     browser.inspect("notice");
     browser.click("#read");
-    assert_eq!(verdict(&mut browser)[0], "Marked as read");
+    browser.shows(&["Marked as read"]);
+    assert_eq!(verdict(&mut browser)[0], ended, "also once it is read");
     browser.click("nav a[href=hits]");
     let heading = browser.eval("document.querySelector('#live h2').textContent");
     assert_eq!(heading, "1 unread notice", "that of the other traveller");

@@ -49,10 +49,10 @@ async fn the_page_follows_a_leader_kill_and_a_lost_quorum_without_moving_the_foc
     searches.iter().for_each(|task| task.abort());
 
     cluster.node(new).unwrap().kill().unwrap();
-    browser.shows(&["No quorum", "fails the check quorum"]);
+    browser.shows(&["Searches and changes fail", "fails the check quorum"]);
     assert_eq!(browser.eval("document.querySelectorAll('.node.leader').length"), 0);
     assert_eq!(browser.eval("document.activeElement.id"), "pause");
-    browser.wait("document.getElementById('announcement').textContent.startsWith('No quorum')");
+    browser.wait("document.getElementById('announcement').textContent.startsWith('Searches and changes fail')");
     browser.inspect("cluster-no-quorum");
 
     // A console that starts without a quorum works too, and sees the recovery.
@@ -60,7 +60,22 @@ async fn the_page_follows_a_leader_kill_and_a_lost_quorum_without_moving_the_foc
     browser.shows(&["The console does not respond"]);
     let console = Console::start(&Desk::new(&cluster), "operator");
     browser.open(&console.url);
-    browser.shows(&["No quorum", "Data centre edi"]);
+    browser.shows(&["Searches and changes fail", "Data centre edi"]);
     cluster.node(old).unwrap().start().unwrap();
     browser.shows(&["1 of 3 nodes needs attention"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_long_deadline_hides_no_killed_node_and_an_old_page_is_not_green() {
+    let Some(mut browser) = Browser::start("the console under a long deadline") else { return };
+    let cluster = start(three()).await;
+    let console = Console::spawn(Desk::new(&cluster).command("operator", &["console", "--deadline", "20s"]));
+    browser.open(&console.url);
+    browser.shows(&["Every node is ready"]);
+    cluster.node(3).unwrap().kill().unwrap();
+    browser.shows(&["1 of 3 nodes needs attention"]);
+    assert!(!browser.text().contains("The console does not respond"));
+    drop(console);
+    browser.shows(&["The console does not respond"]);
+    assert_eq!(browser.eval("[...document.querySelectorAll('.tag.clear')].some((it) => it.checkVisibility())"), false);
 }

@@ -8,6 +8,8 @@ pub struct Metrics {
     started_s: Option<f64>,
     /// Upper bound in seconds and cumulative count of each bucket of the search latency. The last bound is infinite.
     buckets: Vec<(f64, f64)>,
+    /// Each query of a batch counts, unlike in the buckets.
+    searches: f64,
     pub certificate_expires_s: Option<f64>,
     /// The age of the newest backup that was taken on this node.
     pub backup_age_s: Option<f64>,
@@ -33,6 +35,7 @@ impl Metrics {
             };
             match name {
                 "alertstore_start_time_seconds" => metrics.started_s = Some(value),
+                "alertstore_searches_total" => metrics.searches += value,
                 "alertstore_certificate_expires_seconds" => metrics.certificate_expires_s = Some(value),
                 "alertstore_backup_age_seconds" if value.is_finite() => {
                     metrics.backup_age_s = Some(metrics.backup_age_s.map_or(value, |other| other.min(value)));
@@ -64,7 +67,10 @@ impl Metrics {
                     if to.is_finite() { from + (to - from) * (rank - below) / (count - below) } else { from }
                 },
             );
-        Some(Load { per_second: total / seconds, p99_ms: p99_s.map(|seconds| seconds * 1000.0) })
+        Some(Load {
+            per_second: (self.searches - earlier.searches) / seconds,
+            p99_ms: p99_s.map(|seconds| seconds * 1000.0),
+        })
     }
 }
 
@@ -78,6 +84,9 @@ mod tests {
             text += &format!("{SEARCH_BUCKET}{{method=\"search\",le=\"{bound}\"}} {count}\n");
             text += &format!("{SEARCH_BUCKET}{{method=\"get\",le=\"{bound}\"}} 7\n");
         }
+        for outcome in ["complete", "incomplete"] {
+            text += &format!("alertstore_searches_total{{outcome=\"{outcome}\"}} {}\n", counts[2]);
+        }
         Metrics::parse(&text)
     }
 
@@ -85,7 +94,7 @@ mod tests {
     fn load_is_the_difference_of_two_readings() {
         let earlier = reading(1, [10, 10, 10]);
         let load = reading(1, [108, 110, 110]).load_since(&earlier, 2.0).unwrap();
-        assert_eq!((load.per_second, load.p99_ms.map(f64::round)), (50.0, Some(6.0)));
+        assert_eq!((load.per_second, load.p99_ms.map(f64::round)), (100.0, Some(6.0)));
         assert_eq!(earlier.load_since(&earlier, 2.0), Some(Load { per_second: 0.0, p99_ms: None }));
         assert_eq!(reading(1, [10, 10, 20]).load_since(&earlier, 2.0).unwrap().p99_ms, Some(11.0));
         assert_eq!(reading(2, [50, 50, 50]).load_since(&earlier, 2.0), None, "the node restarted");

@@ -4,7 +4,11 @@ mod drawing;
 mod metrics;
 mod monitor;
 
-use alert_client::{codes, present::one_line};
+use alert_client::{
+    codes, pb,
+    present::one_line,
+    state::{ClusterVerdict, Evidence, Health},
+};
 use alert_proto::NodeNames;
 use maud::{Markup, html};
 
@@ -41,7 +45,7 @@ pub async fn page(console: &Console<'_>) -> Page {
             _ => overview(&sample),
         },
     };
-    let body = live("cluster", "", content);
+    let body = live("cluster", &[], content);
     Page { title: "Cluster", section: "cluster", body }
 }
 
@@ -67,30 +71,32 @@ fn state(sample: &Sample, node: &Node) -> (Tone, &'static str, &'static str) {
     }
 }
 
-fn headline(sample: &Sample) -> (Tone, String) {
+fn headline(sample: &Sample, names: &NodeNames) -> (Tone, String) {
+    let lineage = |it: &pb::StatusResponse| Some((it.epoch, it.answer.as_ref()?.lineage)).filter(|it| it.1 != 0);
+    let first = sample.statuses().find_map(lineage);
+    let separate = sample.statuses().filter(|it| lineage(it).is_some_and(|other| Some(other) != first));
+    let separate = Vec::from_iter(separate.map(|it| names.of(it.node_id)));
+    let silent = sample.nodes.iter().filter(|it| it.status.is_err()).map(|it| it.member.node_id).collect();
+    let evidence = Evidence { statuses: sample.statuses().collect(), silent, separate: &separate, differences: &[] };
     let unwell = sample.nodes.iter().filter(|node| state(sample, node).0 != Tone::Clear).count();
-    let mut lineages = sample.statuses().map(|it| (it.epoch, it.answer.as_ref().map_or(0, |answer| answer.lineage)));
-    let first = lineages.find(|(_, lineage)| *lineage != 0);
-    if sample.statuses().next().is_none() {
-        (Tone::Failed, "No node responds".to_owned())
-    } else if lineages.any(|other| other.1 != 0 && Some(other) != first) {
-        (Tone::Failed, "The nodes belong to separate clusters".to_owned())
-    } else if !sample.has_quorum() {
-        (Tone::Failed, "No quorum among the responding nodes".to_owned())
-    } else if sample.leader().is_none() {
-        (Tone::Failed, "No leader responds".to_owned())
-    } else if unwell > 0 {
-        let verb = if unwell == 1 { "needs" } else { "need" };
-        (Tone::Caution, format!("{unwell} of {} {verb} attention", count(sample.nodes.len(), "node")))
-    } else {
-        (Tone::Clear, "Every node is ready".to_owned())
+    match ClusterVerdict::of(evidence, false, names).health {
+        Health::Unknown => (Tone::Failed, "No node responds".to_owned()),
+        Health::Split => (Tone::Failed, "The nodes belong to separate clusters".to_owned()),
+        Health::Down => (Tone::Failed, "Searches and changes fail: no responding node is ready".to_owned()),
+        _ if sample.leader().is_none() => (Tone::Failed, "No leader responds".to_owned()),
+        _ if unwell > 0 => {
+            let verb = if unwell == 1 { "needs" } else { "need" };
+            (Tone::Caution, format!("{unwell} of {} {verb} attention", count(sample.nodes.len(), "node")))
+        }
+        Health::Degraded => (Tone::Caution, "A check fails".to_owned()),
+        Health::Healthy => (Tone::Clear, "Every node is ready".to_owned()),
     }
 }
 
 fn overview(sample: &Sample) -> Markup {
-    let (tone, headline) = headline(sample);
     let members = Vec::from_iter(sample.nodes.iter().map(|node| node.member.clone()));
     let names = observation::names(&members);
+    let (tone, headline) = headline(sample, &names);
     let leader = sample
         .leader()
         .and_then(|leader| Some((leader, sample.nodes.iter().find(|node| node.member.node_id == leader.node_id)?)));

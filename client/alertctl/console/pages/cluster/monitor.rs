@@ -9,7 +9,7 @@ use tokio::{sync::Mutex, time::Instant};
 
 use super::metrics::{Load, Metrics};
 use crate::{
-    console::limits::{EVENTS_SHOWN, PLOT_WINDOW, PROBE_DEADLINE, SAMPLE_INTERVAL_MIN},
+    console::limits::{EVENTS_SHOWN, PLOT_WINDOW, PROBE_DEADLINE, PROBE_DEADLINE_MAX, SAMPLE_INTERVAL_MIN},
     exit::Failure,
     observation::{self, Observed, timeline::SPARE_EVENTS},
 };
@@ -45,7 +45,7 @@ impl Monitor {
         if let Some(fresh) = last.as_ref().filter(|last| last.at.elapsed() < SAMPLE_INTERVAL_MIN) {
             return Ok(fresh.clone());
         }
-        let client = client.with_deadline(client.defaults().deadline.unwrap_or(PROBE_DEADLINE));
+        let client = client.with_deadline(client.defaults().deadline.unwrap_or(PROBE_DEADLINE).min(PROBE_DEADLINE_MAX));
         let members = match last.as_ref() {
             Some(last) => last.members(),
             None => client.admin().topology().await?.nodes,
@@ -118,10 +118,6 @@ impl Sample {
         let confirmed = || self.statuses().filter(|status| has_quorum(status));
         let term = confirmed().map(|status| status.term).max()?;
         confirmed().find(|status| status.role == "leader" && status.term == term)
-    }
-
-    pub fn has_quorum(&self) -> bool {
-        self.statuses().any(has_quorum)
     }
 
     /// Log entries that a node has yet to apply, compared with the highest commit index of any node.

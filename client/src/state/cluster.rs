@@ -1,12 +1,13 @@
-//! The verdict of `alertctl status`. Its text, its JSON and its exit code all come from here.
+//! The health of a cluster, from its nodes' statuses.
 
-use alert_client::pb;
 use alert_proto::NodeNames;
 
-use crate::exit::Exit;
+use crate::pb;
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+/// The state of a cluster in one word.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Health {
+    /// All nodes are ready, and no check fails.
     Healthy,
     /// Some node is ready, but there is a reason to act.
     Degraded,
@@ -18,7 +19,10 @@ pub enum Health {
     Unknown,
 }
 
-pub struct Verdict {
+/// The health of a cluster, with its reasons.
+#[derive(Debug, Clone)]
+pub struct ClusterVerdict {
+    /// The health.
     pub health: Health,
     /// Why it is not healthy; empty if it is.
     pub reasons: Vec<String>,
@@ -27,6 +31,7 @@ pub struct Verdict {
 /// What the nodes reported.
 #[derive(Default)]
 pub struct Evidence<'a> {
+    /// The statuses that arrived.
     pub statuses: Vec<&'a pb::StatusResponse>,
     /// The ids of the members that gave no status.
     pub silent: Vec<u64>,
@@ -36,7 +41,7 @@ pub struct Evidence<'a> {
     pub differences: &'a [String],
 }
 
-impl Verdict {
+impl ClusterVerdict {
     /// With `strict`, warnings and differing settings are reasons too.
     pub fn of(
         Evidence { statuses, silent, separate, differences }: Evidence<'_>,
@@ -68,6 +73,7 @@ impl Verdict {
         Self { health, reasons }
     }
 
+    /// The word that `alertctl status` prints.
     pub fn name(&self) -> &'static str {
         match self.health {
             Health::Healthy => "HEALTHY",
@@ -77,21 +83,6 @@ impl Verdict {
             Health::Unknown => "UNKNOWN",
         }
     }
-
-    pub fn exit(&self) -> Exit {
-        match self.health {
-            Health::Healthy => Exit::Ok,
-            Health::Degraded | Health::Down | Health::Unknown => Exit::Partial,
-            Health::Split => Exit::Failed,
-        }
-    }
-
-    /// Adds the fields `verdict` and `reasons` to a JSON object.
-    pub fn add_to(&self, mut object: serde_json::Value) -> serde_json::Value {
-        object["verdict"] = self.name().into();
-        object["reasons"] = self.reasons.clone().into();
-        object
-    }
 }
 
 #[cfg(test)]
@@ -99,23 +90,23 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_verdict_has_its_reason_and_exit_code() {
+    fn each_verdict_has_its_reason() {
         let names: NodeNames = [(1, "lon-1")].into_iter().collect();
         let judge = |evidence, strict| {
-            let verdict = Verdict::of(evidence, strict, &names);
-            (verdict.name(), verdict.exit(), verdict.reasons.join("; "))
+            let verdict = ClusterVerdict::of(evidence, strict, &names);
+            (verdict.name(), verdict.reasons.join("; "))
         };
         let [ready, unready] =
             [true, false].map(|ready| pb::StatusResponse { node_id: 1, ready, ..Default::default() });
         let of = |status| Evidence { statuses: vec![status], ..Evidence::default() };
         let (separate, differences) = (["b:1".to_owned()], ["raft differs".to_owned()]);
         let differing = || Evidence { differences: &differences, ..of(&ready) };
-        assert_eq!(judge(differing(), false), ("HEALTHY", Exit::Ok, String::new()));
-        assert_eq!(judge(differing(), true), ("DEGRADED", Exit::Partial, "settings: raft differs".into()));
-        assert_eq!(judge(of(&unready), false), ("DOWN", Exit::Partial, "lon-1 is not ready".into()));
+        assert_eq!(judge(differing(), false), ("HEALTHY", String::new()));
+        assert_eq!(judge(differing(), true), ("DEGRADED", "settings: raft differs".into()));
+        assert_eq!(judge(of(&unready), false), ("DOWN", "lon-1 is not ready".into()));
         let silent = Evidence { silent: vec![1], ..Evidence::default() };
-        assert_eq!(judge(silent, false), ("UNKNOWN", Exit::Partial, "there is no status from lon-1".into()));
+        assert_eq!(judge(silent, false), ("UNKNOWN", "there is no status from lon-1".into()));
         let split = Evidence { separate: &separate, ..of(&ready) };
-        assert_eq!(judge(split, false), ("SPLIT", Exit::Failed, "b:1 belongs to a separate cluster".into()));
+        assert_eq!(judge(split, false), ("SPLIT", "b:1 belongs to a separate cluster".into()));
     }
 }
