@@ -6,8 +6,8 @@ use crate::pb::{self, AnswerDifference};
 /// it is in force again. It needs the hit with its conversation.
 pub fn alert_has_ended(hit: &pb::Hit) -> bool {
     let differences = hit.conversation.iter().flat_map(|it| &it.notice).flat_map(|it| it.differences());
-    let ends = differences.filter(|it| matches!(it, AnswerDifference::Gone | AnswerDifference::NewCandidate));
-    ends.last() == Some(AnswerDifference::Gone)
+    let mut ends = differences.filter(|it| matches!(it, AnswerDifference::Gone | AnswerDifference::NewCandidate));
+    ends.next_back() == Some(AnswerDifference::Gone)
 }
 
 #[cfg(test)]
