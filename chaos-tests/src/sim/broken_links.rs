@@ -11,6 +11,8 @@ const RETURN: Duration = Duration::from_secs(10);
 const STEADY: Duration = Duration::from_secs(7);
 /// Connections that a fault has stalled are replaced within this time.
 const SETTLE: Duration = Duration::from_secs(4);
+/// Earlier faults can make a link count as lossy for this long, which would be a second broken link.
+const LOSS_ENDS: Duration = Duration::from_secs(45);
 /// A leader that has stepped down leaves an election to the others for at least this long.
 const STAYS_OUT: Duration = Duration::from_millis(2500);
 /// Heartbeats and pings are smaller, and most entries are larger.
@@ -41,6 +43,10 @@ impl BrokenLinks {
         voters: &[u64],
         findings: &mut Findings,
     ) -> Result<(), String> {
+        let sees_loss = |world: &World| members.iter().any(|id| world.observer.node(*id).sees_loss);
+        if !world.step_until(LOSS_ENDS, |world| !sees_loss(world))? {
+            return Err("a link of the healed cluster still counts as lossy".into());
+        }
         world.step_until(SETTLE, |_| false)?;
         let leader = world.observer.leader().ok_or("the healed cluster lost its leader")?;
         let mut check = Check { world, members, findings };

@@ -78,6 +78,8 @@ pub struct NodeSeen {
     pub leads: bool,
     pub ready: bool,
     pub is_learner: bool,
+    /// It judges one of its links to be lossy.
+    pub sees_loss: bool,
     pub term: u64,
     /// The last entry of its log.
     pub last: u64,
@@ -146,6 +148,7 @@ impl Observer {
                         leads: status.role == "leader",
                         ready: status.ready,
                         is_learner: status.role == "learner",
+                        sees_loss: !assembly.node.links().lossy.is_empty(),
                         term: status.term,
                         last: status.last_log_index,
                         applied: status.applied_index,
