@@ -1,5 +1,6 @@
 //! Detects the conditions of the node's machine and files, and exports metrics.
 
+#[cfg_attr(not(feature = "rocksdb"), expect(dead_code, reason = "only the server has the task"))]
 pub(crate) mod caller_certificates;
 mod certificates;
 mod deadlines;
