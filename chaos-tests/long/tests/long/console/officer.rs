@@ -319,6 +319,8 @@ async fn travellers_have_their_own_hits_and_only_a_button_marks_a_notice_as_read
     let ended = "This alert has ended, or is no longer available";
     assert_eq!(verdict(&mut browser)[0], ended, "without a reload");
     browser.inspect("new-notice");
+    let purpose = browser.eval("document.querySelector('form[action=record] [name=purpose]').value");
+    assert_eq!(purpose, *hits[1].purpose.as_ref().unwrap().value, "the record opens under the hit's purpose");
     browser.click("#say");
     browser.shows(&["Your message is stored", "This alert has ended", "no. 1 of flight.csv"]);
     browser.shows(&["1 unread notice"]);
@@ -330,6 +332,12 @@ async fn travellers_have_their_own_hits_and_only_a_button_marks_a_notice_as_read
     let heading = browser.eval("document.querySelector('#live h2').textContent");
     assert_eq!(heading, "1 unread notice", "that of the other traveller");
     browser.inspect("hits-with-notice");
+
+    // A report from a page that was opened before the end.
+    let body = format!("new URLSearchParams({} + '&outcome=not-the-subject')", forms[0]);
+    let page = browser.eval(&format!("fetch('report', {{ method: 'POST', body: {body} }}).then((it) => it.text())"));
+    let [notice, reported] = [ended, "Hit reported"].map(|text| page.as_str().unwrap().find(text));
+    assert!(notice.is_some() && notice < reported, "{page}");
 
     browser.click(&format!("#hit-{}", hits[2].id));
     desk.done("bureau", Form::Table, &["erase", &alert_id, "--ground", "order", "--yes"]);
