@@ -67,7 +67,7 @@ pub struct AlertClient {
 struct Shared {
     routing: Arc<Routing>,
     request_ids: RequestIds,
-    unsettled_reports: call::UnsettledReports,
+    unsettled_writes: call::UnsettledWrites,
     session: Session,
     budgets: Budgets,
     certificates: Option<Arc<Certificates>>,
@@ -95,7 +95,7 @@ impl AlertClient {
         let shared = Shared {
             routing,
             request_ids,
-            unsettled_reports: call::UnsettledReports::default(),
+            unsettled_writes: call::UnsettledWrites::default(),
             session: Session::default(),
             budgets: Budgets::default(),
             certificates,
@@ -295,8 +295,8 @@ impl AlertClient {
         &self.shared.routing
     }
 
-    pub(crate) fn unsettled_reports(&self) -> &call::UnsettledReports {
-        &self.shared.unsettled_reports
+    pub(crate) fn unsettled_writes(&self) -> &call::UnsettledWrites {
+        &self.shared.unsettled_writes
     }
 
     pub(crate) fn session(&self) -> &Session {

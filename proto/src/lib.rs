@@ -2,6 +2,7 @@
 
 #![warn(missing_docs)]
 
+mod accessors;
 mod check;
 mod codec;
 mod constructors;
@@ -18,6 +19,7 @@ pub mod reflect;
 mod run;
 pub mod status;
 mod trace;
+pub mod values;
 mod verdict;
 
 pub use codec::{Parts, decode};

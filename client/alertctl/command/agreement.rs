@@ -5,7 +5,7 @@ use std::{path::PathBuf, time::SystemTime};
 use alert_client::{
     pb::{self, preview_policy_request::Change},
     present,
-    state::{Standing, agreement_warning},
+    state::Standing,
 };
 use clap::{Args, Subcommand};
 
@@ -161,7 +161,7 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
             client.end_agreement(request).await?
         }
     };
-    answer.agreement.iter().for_each(warn_of_lapse);
+    warn(app, answer.agreement.as_slice()).await;
     if app.output.is_json() && !with_status {
         app.output.message(&answer.agreement.unwrap_or_default(), |_| String::new())?;
     } else {
@@ -176,10 +176,9 @@ pub async fn run(app: &App, agreement: Agreement) -> Result<Exit, Failure> {
     Ok(Exit::Ok)
 }
 
-fn warn_of_lapse(agreement: &pb::Agreement) {
-    if let Some(warning) = agreement_warning(agreement, SystemTime::now()) {
-        crate::output::say(format_args!("warning: {warning}"));
-    }
+async fn warn(app: &App, agreements: &[pb::Agreement]) {
+    let warnings = futures::future::join_all(agreements.iter().map(|it| app.client.agreement_warnings(it))).await;
+    warnings.iter().flatten().for_each(|warning| crate::output::say(format_args!("warning: {warning}")));
 }
 
 pub fn cluster_quota(quota: &pb::ClusterQuotaResponse) -> String {
@@ -277,7 +276,7 @@ fn end(answer: &pb::AgreementResponse, agreement: &pb::Agreement) -> String {
 
 async fn list(app: &App) -> Result<Exit, Failure> {
     let answer = app.client.agreements(pb::ListAgreementsRequest::default()).await?;
-    answer.agreements.iter().for_each(warn_of_lapse);
+    warn(app, &answer.agreements).await;
     app.output.message(&answer, |answer| {
         let rows = answer.agreements.iter().map(|agreement| {
             [

@@ -5,7 +5,10 @@ use std::{
     time::{Duration, SystemTime},
 };
 
-use alert_client::{AlertClient, pb, present};
+use alert_client::{
+    AlertClient, pb, present,
+    state::{self, HitStatus},
+};
 use clap::{Args, Subcommand};
 
 use crate::{
@@ -13,9 +16,7 @@ use crate::{
     arguments::{code_if, time},
     deliveries::Deliveries,
     exit::{Exit, Failure},
-    findings,
-    inbox::{self, Words},
-    input, limits,
+    findings, inbox, input, limits,
     output::{facts, say, table},
     traveller::{self, Traveller},
 };
@@ -204,7 +205,7 @@ pub async fn run(app: &App, hit: Hit) -> Result<Exit, Failure> {
             let (text, hit_id) = (message.text()?, message.id);
             let request = pb::ConverseRequest { context: None, hit_id, text: text.clone(), notice_ids };
             let response = client.converse(request).await?;
-            is_discarded = inbox::is_discarded(&text, &response);
+            is_discarded = state::is_discarded(&text, &response);
             response
         }
         Verb::Read { id: hit_id, notices: notice_ids } => {
@@ -214,7 +215,7 @@ pub async fn run(app: &App, hit: Hit) -> Result<Exit, Failure> {
     };
     let hit = answer.hit.clone().unwrap_or_default();
     let deliveries = Deliveries::after_write(client, &hit).await;
-    let entry = if app.output.is_json() { inbox::plain(&hit) } else { inbox::entry(client, &hit).await };
+    let entry = if app.output.is_json() { state::entry_of(&hit) } else { client.inbox_entry(&hit).await };
     app.output
         .message(&answer, |answer| one(&answer.hit.clone().unwrap_or_default(), &entry, deliveries.text(&hit)))?;
     if deliveries.is_waiting(&hit) {
@@ -224,7 +225,7 @@ pub async fn run(app: &App, hit: Hit) -> Result<Exit, Failure> {
         ));
     }
     if is_discarded {
-        say(format_args!("warning: your message is NOT STORED. {}", inbox::DISCARDED));
+        say(format_args!("warning: your message is NOT STORED. {}", state::DISCARDED));
         return Ok(Exit::Partial);
     }
     Ok(Exit::Ok)
@@ -277,19 +278,21 @@ fn value(code: &Option<pb::Code>) -> String {
 
 /// The unread notices of a hit, and the command that marks exactly these as read. Empty if there are none.
 fn unread(entry: &pb::InboxEntry) -> String {
-    let (notices, hit) = (inbox::unread(entry), entry.hit.clone().unwrap_or_default());
+    let (notices, hit) = (HitStatus::of(entry).unread_notices, entry.hit.clone().unwrap_or_default());
     if notices.is_empty() {
         return String::new();
     }
     let id = present::one_line(&hit.id);
-    let notice = |it: &inbox::Notice| format!("UNREAD NOTICE {} on hit {id}, {}\n  {}\n", it.id, it.heading, it.text);
+    let notice =
+        |it: &state::HitNotice| format!("UNREAD NOTICE {} on hit {id}, {}\n  {}\n", it.id, it.heading, it.text);
     let command = format!("alertctl hit read {id} {}", inbox::ids(&notices));
     format!("{}The reporter confirms with: {command}\n\n", String::from_iter(notices.iter().map(notice)))
 }
 
 fn one(hit: &pb::Hit, entry: &pb::InboxEntry, delivery: String) -> String {
     let report = hit.report.clone().unwrap_or_default();
-    let words = Words::of(entry);
+    let words = HitStatus::of(entry);
+    let turn = words.waits_for();
     let reporter = hit.reported_by.clone().unwrap_or_default().code;
     let mut text = unread(entry);
     text += &facts([
@@ -298,7 +301,7 @@ fn one(hit: &pb::Hit, entry: &pb::InboxEntry, delivery: String) -> String {
         ("subject", words.subject),
         ("category", words.category),
         ("traveller", words.traveller),
-        ("waits for", words.turn),
+        ("waits for", turn),
         ("outcome", value(&hit.outcome)),
         ("why not", hit.reason_not_possible.clone()),
         ("reported", format!("{} by {reporter} {}", moment(&hit.reported_at), value(&hit.reporting_authority))),
@@ -349,7 +352,7 @@ async fn list(app: &App, alert_id: String, unanswered: bool, overdue: bool, limi
     }
     let deliveries = Deliveries::of(&app.client, &inbox::hits(&entries)).await?;
     let rows = entries.iter().map(|entry| {
-        let (hit, words) = (present::escaped(&entry.hit.clone().unwrap_or_default()), Words::of(entry));
+        let (hit, words) = (present::escaped(&entry.hit.clone().unwrap_or_default()), HitStatus::of(entry));
         [
             hit.id.clone(),
             hit.alert_id.clone(),
@@ -359,7 +362,7 @@ async fn list(app: &App, alert_id: String, unanswered: bool, overdue: bool, limi
             moment(&entry.due_at.or(hit.answer_due_at)),
             moment(&hit.answered_at),
             deliveries.text(&hit),
-            words.turn,
+            words.waits_for(),
             words.subject,
             words.category,
             words.place,

@@ -55,13 +55,8 @@ pub struct Screen {
 }
 
 pub async fn run(app: &App, arguments: Screen) -> Result<Exit, Failure> {
-    let mut columns = Columns::default();
-    for text in &arguments.renamed {
-        let parts = text.rsplit_once('=').ok_or_else(|| "expected HEADER=COLUMN, such as Nom=Surname".to_owned());
-        let renamed = parts.and_then(|(header, column)| columns.rename(header, column));
-        renamed.map_err(|error| Failure::usage(format!("--column: {error}")))?;
-    }
-    arguments.ignored.iter().for_each(|header| columns.ignore(header));
+    let columns = columns(&arguments.renamed, &arguments.ignored)
+        .map_err(|error| Failure::usage(format!("--column: {error}")))?;
     let mut reader = screening::reader().with_columns(columns).with_encoding(arguments.decoding.encoding);
     if let Some(layout) = arguments.layout {
         reader = reader.with_layout(layout);
@@ -296,6 +291,18 @@ fn cell(text: &str) -> String {
 pub(super) const CSV_HEAD: &str = "verdict,list,number,role,surname,given,born,documents,seat,alerts,categories,actions,\
     scores,reasons,matched_names,matched_on,left_out,not_asked,grades,cleared";
 pub(super) const CSV_COLUMNS: usize = 20;
+/// Each of `renamed` is HEADER=COLUMN.
+pub fn columns(renamed: &[String], ignored: &[String]) -> Result<Columns, String> {
+    let mut columns = Columns::default();
+    for text in renamed {
+        let (header, column) =
+            text.rsplit_once('=').ok_or_else(|| "expected HEADER=COLUMN, such as Nom=Surname".to_owned())?;
+        columns.rename(header, column)?;
+    }
+    ignored.iter().for_each(|header| columns.ignore(header));
+    Ok(columns)
+}
+
 /// The index of the column "reasons".
 pub(super) const CSV_REASONS: usize = 13;
 

@@ -52,7 +52,9 @@ impl Guard {
         let value = |name: &str| request.headers.get(name).map(|value| value.to_str().unwrap_or("?"));
         // Another host name that resolves to loopback would be DNS rebinding.
         if value("host") != Some(&self.host) {
-            return Access::Refused("The console answers only at the address that alertctl printed.");
+            return Access::Refused(
+                "The console answers only at the address that alertctl printed. Forward it to the same port.",
+            );
         }
         let is_own_origin = value("origin").map(|origin| origin.strip_prefix("http://") == Some(&self.host));
         let foreign = Access::Refused("The console refuses requests from other web pages.");

@@ -49,6 +49,7 @@ struct Console<'a> {
     guard: Guard,
     code_lists: CodeLists,
     monitor: Monitor,
+    opened: parking_lot::Mutex<pages::Opened>,
     /// Notified when the user closes the console from a page.
     closed: Notify,
 }
@@ -80,6 +81,7 @@ pub async fn run(app: &App, Arguments { port }: Arguments) -> Result<Exit, Failu
         guard,
         code_lists: CodeLists::default(),
         monitor: Monitor::default(),
+        opened: Default::default(),
         closed: Notify::new(),
     };
     server::serve(&console, listener).await;

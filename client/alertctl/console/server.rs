@@ -103,7 +103,7 @@ async fn respond(console: &Console<'_>, request: Request<Incoming>) -> Response 
         },
         _ => return response(StatusCode::METHOD_NOT_ALLOWED, TEXT, "The console takes GET and POST only."),
     };
-    let (status, page) = page.map_or_else(|| (StatusCode::NOT_FOUND, pages::not_found()), |page| (status, page));
+    let (status, page) = page.map_or_else(|| (StatusCode::NOT_FOUND, pages::not_found(console)), |page| (status, page));
     response(status, HTML, frame(console, &page).into_string())
 }
 

@@ -5,7 +5,7 @@ mod budget;
 mod context;
 mod erased;
 mod keys;
-mod reports;
+mod repetition;
 mod request_ids;
 mod response;
 mod run;
@@ -23,7 +23,7 @@ pub(crate) use self::{
     context::{await_own_writes, fill_context, fill_read, takes_old},
     erased::{AnyAnswer, AnyCall, answer_of},
     keys::outcome,
-    reports::UnsettledReports,
+    repetition::{About, Basis, UnsettledWrites, hash},
     request_ids::RequestIds,
     run::{Budgets, Manner, backoff, find_cluster, run},
     unary::unary,

@@ -23,7 +23,7 @@ pub use self::{
     record::{link, record, record_sheet, subject},
     sheet::{Row, Sheet},
     verdict::Verdict,
-    words::{country, date, fault, name, party, time, wrap},
+    words::{country, date, fault, fault_in_words, name, party, time, wrap},
 };
 use crate::BatchAnswer;
 

@@ -92,6 +92,13 @@ pub fn fault(fault: &pb::Fault) -> String {
     one_line(&format!("{place}{text}")).into_owned()
 }
 
+/// The same without its code, and with only the name of its field.
+pub fn fault_in_words(fault: &pb::Fault) -> String {
+    let field = fault.field_path.rsplit('.').next().and_then(|it| it.split('[').next()).unwrap_or_default();
+    let text = if fault.message.is_empty() { &fault.code } else { &fault.message };
+    one_line(&joined([field.replace('_', " "), text.clone()], ": ")).into_owned()
+}
+
 /// The text in English where there is one, or else the first.
 pub(super) fn text(texts: &[pb::LocalisedText]) -> Option<&str> {
     let english = texts.iter().find(|text| text.language == "en" || text.language.starts_with("en-"));

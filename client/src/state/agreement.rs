@@ -1,10 +1,12 @@
 //! Whether an agreement is in force.
 
-use std::time::{SystemTime, UNIX_EPOCH};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use alert_base::{lapse, time::field_ms};
 
-use crate::pb;
+use crate::{AlertClient, pb};
+
+const QUOTA_DEADLINE: Duration = Duration::from_secs(2);
 
 /// An agreement's state together with its period of validity.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -42,14 +44,40 @@ impl Standing {
 }
 
 /// Says what to do about an agreement that lapses within 30 days, or has lapsed.
-pub fn agreement_warning(agreement: &pb::Agreement, now: SystemTime) -> Option<String> {
+fn agreement_warning(agreement: &pb::Agreement, now: SystemTime) -> Option<String> {
     lapse::warning(agreement, ms(now))
+}
+
+/// # Warnings about an agreement
+impl AlertClient {
+    /// For the policy role: that it lapses, and that a daily quota is nearly used. Each node counts its own quota, so
+    /// one that does not respond is a warning too.
+    pub async fn agreement_warnings(&self, agreement: &pb::Agreement) -> Vec<String> {
+        let now = SystemTime::now();
+        let mut warnings = Vec::from_iter(agreement_warning(agreement, now));
+        let mut clients = Vec::from_iter(self.nodes().into_iter().map(|node| self.at_node(node.address)));
+        if Standing::of(agreement, now) != Standing::InForce {
+            return warnings;
+        } else if agreement.quota.unwrap_or_default().per_day == 0 || clients.is_empty() {
+            clients = vec![self.clone()];
+        }
+        let request = pb::GetClusterQuotaRequest { agreement_id: agreement.id.clone(), ..Default::default() };
+        let clients = Vec::from_iter(clients.iter().map(|it| it.with_deadline(QUOTA_DEADLINE)));
+        for result in futures::future::join_all(clients.iter().map(|it| it.cluster_quota(request.clone()))).await {
+            let warning = match result {
+                Ok(quota) => quota.warning,
+                Err(error) => format!("failed to check the quota of agreement {}: {error}", agreement.id),
+            };
+            if !warning.is_empty() && !warnings.contains(&warning) {
+                warnings.push(warning);
+            }
+        }
+        warnings
+    }
 }
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use super::*;
 
     #[test]

@@ -1,15 +1,19 @@
 //! States that follow from responses, so that all programs show the same ones.
 
 mod agreement;
+#[cfg(feature = "json")]
+mod audit;
 mod cluster;
 mod hit;
 mod source;
 
 pub use alert_proto::NodeNames;
 
+#[cfg(feature = "json")]
+pub use self::audit::AuditSummary;
 pub use self::{
-    agreement::{Standing, agreement_warning},
+    agreement::Standing,
     cluster::{ClusterVerdict, Evidence, Health},
-    hit::alert_has_ended,
+    hit::{DISCARDED, HitNotice, HitStatus, alert_has_ended, entry_of, is_discarded},
     source::Freshness,
 };

@@ -49,6 +49,7 @@ enum Source {
     Watch(WatchStream),
 }
 
+/// # Typed API: the feed
 impl AlertClient {
     /// Once awaited, the feed has every later change, however late it is read. It resumes on any node.
     pub fn feed(&self) -> FeedOptions {

@@ -2,6 +2,7 @@
 
 use std::time::SystemTime;
 
+use super::Action;
 use crate::pb;
 
 /// What the officer found. Its time is that of the search, unless [`with_report`](Self::with_report) sets another.
@@ -25,9 +26,9 @@ impl Outcome {
         Self::new("confirmed").at(place)
     }
 
-    /// The subject was found, and the officer took `action`, a value of the code list "action".
-    pub fn action_taken(place: &str, action: &str) -> Self {
-        Self::new("action-taken").at(place).with_report(|it| it.action_taken = Some(pb::Code::new("action", action)))
+    /// The subject was found, and the officer took `action`.
+    pub fn action_taken(place: &str, action: impl Into<Action>) -> Self {
+        Self::new("action-taken").at(place).with_report(|it| it.action_taken = Some(action.into().into()))
     }
 
     /// The subject was found, but the action was not possible.

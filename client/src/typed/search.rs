@@ -5,7 +5,7 @@ use std::{fmt, ops::Deref, time::SystemTime};
 use alert_proto::Findings;
 use futures::stream;
 
-use super::Outcome;
+use super::{Outcome, SavedCandidate, saved::Saved};
 use crate::{AlertClient, BatchAnswer, BatchOptions, Error, call::fill_context, pb, present};
 
 /// The result of a search in one word. Refer everything but [`Clear`](Self::Clear) to an officer.
@@ -39,6 +39,7 @@ pub struct SearchResult {
     at: SystemTime,
 }
 
+/// # Typed API: searches
 impl AlertClient {
     /// Searches for one [`Query`](pb::Query). Pass a [`SearchRequest`](pb::SearchRequest) for further options.
     ///
@@ -205,9 +206,7 @@ impl Candidate<'_> {
     /// # Errors
     /// `NOT_FOUND` without [gaps](Error::has_gaps) if the alert has ended since the search.
     pub async fn record(self) -> Result<pb::AlertRecord, Error> {
-        let request = pb::GetRequest { context: self.context(), ..pb::GetRequest::new(&self.alert_id) };
-        let response = self.result.client.with_read_level(pb::ReadLevel::Linearizable).get(request).await?;
-        response.record.ok_or_else(|| Error::protocol("the response has no record"))
+        self.save().record_with(&self.result.client).await
     }
 
     /// Reports the outcome to the alert's owner. After an error or a timeout, call it again with the same outcome
@@ -219,22 +218,22 @@ impl Candidate<'_> {
     /// # Errors
     /// The report was rejected, or no node responded.
     pub async fn report(self, outcome: Outcome) -> Result<pb::Hit, Error> {
-        let SearchResult { client, found, at, traveller, .. } = self.result;
+        self.save().report_with(&self.result.client, outcome).await
+    }
+
+    /// An owned form, to [report](AlertClient::report) the hit in a later request or another process.
+    pub fn save(self) -> SavedCandidate {
+        let SearchResult { context, found, at, traveller, .. } = self.result;
         let hit = pb::Hit {
             alert_id: self.alert_id.clone(),
             version_seen: self.version,
             search_id: self.result.id().into(),
             receipt: found.context.as_ref().map(|it| it.receipt.clone()).unwrap_or_default(),
-            ..outcome.into_hit(*at, traveller.clone())
+            traveller: traveller.clone(),
+            ..Default::default()
         };
-        let request = pb::ReportHitRequest { context: self.context(), hit: Some(hit.clone()) };
-        let response = client.report_once(request, Some(&found.answer.key)).await?;
-        // The hit is stored even if the caller has just lost the right to read it.
-        Ok(response.hit.unwrap_or(hit))
-    }
-
-    /// The officer, purpose and case of the search.
-    fn context(self) -> Option<pb::CallContext> {
-        Some(pb::CallContext { search_id: String::new(), request_id: None, ..self.result.context.clone() })
+        let context = pb::CallContext { search_id: String::new(), request_id: None, ..context.clone() };
+        let query_key = found.answer.key.clone();
+        SavedCandidate(Saved { context, hit, query_key, searched_at: Some((*at).into()) }.into())
     }
 }

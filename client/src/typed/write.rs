@@ -1,8 +1,16 @@
-//! Creating, changing and cancelling alerts.
+//! A bureau's writes.
 
+use std::{sync::Arc, time::SystemTime};
+
+use prost::Message;
 use tokio::time::{Instant, sleep};
 
-use crate::{AlertClient, Error, call::backoff, codes, limits, pb};
+use super::{AlertName, DeletionReason};
+use crate::{
+    AlertClient, Error,
+    call::{About, Basis, Call, backoff, hash},
+    codes, limits, pb,
+};
 
 /// An alert after a write.
 #[derive(Debug, Clone, PartialEq)]
@@ -18,17 +26,46 @@ pub struct Stored {
     pub warnings: Vec<pb::Fault>,
 }
 
+/// An officer's finding that an alert is still needed.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Retention {
+    /// The officer who has reviewed the alert.
+    pub reviewed_by: String,
+    /// Why it is still needed.
+    pub assessment: String,
+    /// The new expiry. `None` is one more retention period of its category.
+    pub until: Option<SystemTime>,
+}
+
 fn stored(response: pb::WriteResponse) -> Stored {
     Stored { state: response.state(), id: response.alert_id, version: response.version, warnings: response.warnings }
 }
 
+/// How much of an alert a write is made from.
+#[derive(Clone, Copy, PartialEq)]
+enum Needs {
+    Id,
+    Record,
+}
+
+/// # Typed API: a bureau's alerts
+///
+/// After an [unknown outcome](crate::ErrorKind::OutcomeUnknown), [repeat](crate::typed#repeat-a-write) the call.
 impl AlertClient {
     /// Stores and publishes a new alert.
     ///
     /// # Errors
     /// The alert was rejected, with [`faults`](crate::ErrorInfo::faults), or no node responded.
     pub async fn create_alert(&self, alert: pb::Alert) -> Result<Stored, Error> {
-        self.create(pb::CreateRequest::new(alert)).await.map(stored)
+        self.store_new(pb::CreateRequest::new(alert)).await
+    }
+
+    /// Stores a new alert as a draft, which no search finds. [Submit](Self::submit_alert) it for approval.
+    ///
+    /// # Errors
+    /// As [`create_alert`](Self::create_alert).
+    pub async fn draft_alert(&self, alert: pb::Alert) -> Result<Stored, Error> {
+        self.store_new(pb::CreateRequest { as_draft: true, ..pb::CreateRequest::new(alert) }).await
     }
 
     /// Reads an alert, applies `change` to it, and stores the result. If another caller changes the alert in between,
@@ -37,49 +74,181 @@ impl AlertClient {
     /// # Errors
     /// The alert was not found, the change was rejected, or no node responded. `VERSION_CONFLICT` if the conflicts
     /// lasted for the deadline of a write.
-    pub async fn change_alert(&self, id: &str, mut change: impl FnMut(&mut pb::Alert)) -> Result<Stored, Error> {
+    pub async fn change_alert(
+        &self,
+        alert: impl Into<AlertName>,
+        mut change: impl FnMut(&mut pb::Alert),
+    ) -> Result<Stored, Error> {
+        self.write_on(alert.into(), Needs::Record, |record| {
+            let (alert, expected_version) = (changed(record, &mut change)?, record.version());
+            Ok((alert != record.alert).then_some(pb::UpdateRequest { context: None, alert, expected_version }))
+        })
+        .await
+    }
+
+    /// Like [`change_alert`](Self::change_alert), for a change that needs approval. Returns a draft with an id of its
+    /// own. The alert stays as it is until that draft is approved.
+    ///
+    /// # Errors
+    /// As [`change_alert`](Self::change_alert).
+    pub async fn draft_alert_change(
+        &self,
+        alert: impl Into<AlertName>,
+        mut change: impl FnMut(&mut pb::Alert),
+    ) -> Result<Stored, Error> {
+        self.write_on(alert.into(), Needs::Record, |record| {
+            let (alert, expected_version) = (changed(record, &mut change)?, record.version());
+            Ok(Some(pb::DraftChangeRequest { context: None, alert, expected_version }))
+        })
+        .await
+    }
+
+    /// Submits a draft for another officer's approval.
+    ///
+    /// # Errors
+    /// The draft was not found, it is incomplete, or no node responded.
+    pub async fn submit_alert(&self, draft: impl Into<AlertName>) -> Result<Stored, Error> {
+        let request = |id: &str| pb::SubmitRequest { alert_id: id.into(), ..Default::default() };
+        self.write_on(draft.into(), Needs::Id, |record| Ok(Some(request(record.id())))).await
+    }
+
+    /// Approves a submitted draft, as the officer has [read](Self::alert) it.
+    ///
+    /// # Errors
+    /// `VERSION_CONFLICT` if it has changed since. Also if this officer may not approve it, or no node responded.
+    pub async fn approve_alert(&self, draft: &pb::AlertRecord, note: &str) -> Result<Stored, Error> {
+        let (alert_id, expected_version) = (draft.id().to_owned(), draft.version());
+        let request = pb::ApproveRequest { context: None, alert_id, expected_version, note: note.into() };
+        self.write(request, About { subject: hash(draft.id()), basis: None }).await
+    }
+
+    /// Returns a submitted draft to its author, with the reason in `note`.
+    ///
+    /// # Errors
+    /// As [`approve_alert`](Self::approve_alert).
+    pub async fn reject_alert(&self, draft: &pb::AlertRecord, note: &str) -> Result<Stored, Error> {
+        let (alert_id, expected_version) = (draft.id().to_owned(), draft.version());
+        let request = pb::RejectRequest { context: None, alert_id, expected_version, note: note.into() };
+        self.write(request, About { subject: hash(draft.id()), basis: None }).await
+    }
+
+    /// Puts off an alert's expiry.
+    ///
+    /// # Errors
+    /// The alert was not found, the new expiry is not allowed, or no node responded.
+    pub async fn extend_alert(&self, alert: impl Into<AlertName>, retention: Retention) -> Result<Stored, Error> {
+        let Retention { reviewed_by, assessment, until } = retention;
+        let request = pb::ExtendRequest { reviewed_by, assessment, until: until.map(Into::into), ..Default::default() };
+        let request = |id: &str| pb::ExtendRequest { alert_id: id.into(), ..request.clone() };
+        self.write_on(alert.into(), Needs::Id, |record| Ok(Some(request(record.id())))).await
+    }
+
+    /// Ends an alert, whatever its version.
+    ///
+    /// # Errors
+    /// The alert was not found, the reason is unknown, or no node responded.
+    pub async fn cancel_alert(
+        &self,
+        alert: impl Into<AlertName>,
+        reason: impl Into<DeletionReason>,
+    ) -> Result<Stored, Error> {
+        let request = pb::CancelRequest { reason: Some(reason.into().into()), ..Default::default() };
+        let request = |id: &str| pb::CancelRequest { alert_id: id.into(), ..request.clone() };
+        self.write_on(alert.into(), Needs::Id, |record| Ok(Some(request(record.id())))).await
+    }
+
+    async fn store_new(&self, request: pb::CreateRequest) -> Result<Stored, Error> {
+        let about = About { subject: hash(request.encode_to_vec()), basis: None };
+        self.write(request, about).await
+    }
+
+    /// `request_for` returns `None` if there is nothing to write.
+    async fn write_on<C: Call<Answer = pb::WriteResponse> + Message>(
+        &self,
+        alert: AlertName,
+        needs: Needs,
+        mut request_for: impl FnMut(&pb::AlertRecord) -> Result<Option<C>, Error>,
+    ) -> Result<Stored, Error> {
         let (began, limit) = (Instant::now(), self.defaults().deadline.unwrap_or(limits::WRITE_DEADLINE));
-        let reader = self.with_read_level(pb::ReadLevel::Linearizable);
+        let name = hash((&alert, C::METHOD));
+        let is_repeated = |basis: &Basis| {
+            let request = request_for(&basis.record).ok().flatten();
+            request.is_some_and(|request| self.would_repeat(&request, hash(basis.record.id())))
+        };
+        let mut earlier = self.unsettled_writes().bases(name).into_iter().find(is_repeated);
         let mut conflicts = 0;
         loop {
-            let record = reader.get(pb::GetRequest::new(id)).await?.record.unwrap_or_default();
-            let (Some(info), Some(before)) = (record.info, record.alert) else {
-                return Err(Error::protocol("the response has no record"));
+            let record = match (earlier.take(), &alert, needs) {
+                (Some(basis), ..) => basis.record,
+                (None, AlertName::Id(id), Needs::Id) => {
+                    let info = Some(pb::RecordInfo { id: id.clone(), ..Default::default() });
+                    Arc::new(pb::AlertRecord { info, ..Default::default() })
+                }
+                _ => Arc::new(self.alert(alert.clone()).await?),
             };
-            if info.state() == pb::AlertState::Deleted {
-                return Err(Error::local(codes::WRONG_STATE, "the alert is cancelled; create a new one"));
-            }
-            // An update would remove them.
-            if !record.sections_withheld.is_empty() {
-                let sections = record.sections_withheld.join(", ");
-                let message = format!("this caller may not read all of the alert, so it cannot change it: {sections}");
-                return Err(Error::local(codes::REQUEST, message));
-            }
-            let mut alert = before.clone();
-            change(&mut alert);
-            // A replacement has no id, and another id must not redirect the write.
-            alert.id.clone_from(&before.id);
-            if alert == before {
-                return Ok(Stored { state: info.state(), id: info.id, version: info.version, warnings: Vec::new() });
-            }
-            let request = pb::UpdateRequest { context: None, alert: Some(alert), expected_version: info.version };
+            let Some(request) = request_for(&record)? else {
+                let (id, version, state) = (record.id().to_owned(), record.version(), record.state());
+                return Ok(Stored { id, version, state, warnings: Vec::new() });
+            };
+            let about = About { subject: hash(record.id()), basis: Some(Basis { name, record }) };
             let pause = backoff(self.routing().random(), conflicts);
-            match self.update(request).await {
+            match self.write(request, about).await {
                 Err(error) if error.code == codes::VERSION_CONFLICT && began.elapsed() + pause < limit => {
                     sleep(pause).await
                 }
-                result => return result.map(stored),
+                result => return result,
             }
             conflicts += 1;
         }
     }
 
-    /// Ends an alert, whatever its version. `reason` is a value of the code list "deletion-reason", such as "located".
-    ///
-    /// # Errors
-    /// The alert was not found, the reason is unknown, or no node responded.
-    pub async fn cancel_alert(&self, id: &str, reason: &str) -> Result<Stored, Error> {
-        let reason = Some(pb::Code::new("deletion-reason", reason));
-        self.cancel(pb::CancelRequest { alert_id: id.into(), reason, ..Default::default() }).await.map(stored)
+    async fn write<C: Call<Answer = pb::WriteResponse> + Message>(
+        &self,
+        request: C,
+        about: About,
+    ) -> Result<Stored, Error> {
+        self.write_once(request, about, |response| self.confirm(response)).await.map(stored)
     }
+
+    /// A call that is meant to store an alert again must not pass for the repetition of the one that first stored it.
+    async fn confirm(&self, first: pb::WriteResponse) -> Result<pb::WriteResponse, Error> {
+        if !first.repeated_request {
+            return Ok(first);
+        }
+        let is_over = |state| matches!(state, pb::AlertState::Deleted | pb::AlertState::Expired);
+        let is_over_now = match self.alert(&first.alert_id).await {
+            Ok(record) => is_over(record.state()),
+            Err(error) if error.is_not_found() => true,
+            Err(mut error) => {
+                error.maybe_applied = true;
+                return Err(error);
+            }
+        };
+        if is_over_now == is_over(first.state()) {
+            return Ok(first);
+        }
+        let (id, since) = (&first.alert_id, if is_over_now { "has ended" } else { "was revived" });
+        let message =
+            format!("an earlier attempt was applied, but alert {id} {since} since; another call writes again");
+        Err(Error::local(codes::WRONG_STATE, message))
+    }
+}
+
+/// The alert of `record` after `change`.
+fn changed(record: &pb::AlertRecord, change: &mut impl FnMut(&mut pb::Alert)) -> Result<Option<pb::Alert>, Error> {
+    let Some(before) = &record.alert else { return Err(Error::protocol("the response has no record")) };
+    if record.state() == pb::AlertState::Deleted {
+        return Err(Error::local(codes::WRONG_STATE, "the alert is cancelled; create a new one"));
+    }
+    // An update would remove them.
+    if !record.sections_withheld.is_empty() {
+        let sections = record.sections_withheld.join(", ");
+        let message = format!("this caller may not read all of the alert, so it cannot change it: {sections}");
+        return Err(Error::local(codes::REQUEST, message));
+    }
+    let mut alert = before.clone();
+    change(&mut alert);
+    // A replacement has no id, and another id must not redirect the write.
+    alert.id.clone_from(&before.id);
+    Ok(Some(alert))
 }

@@ -2,12 +2,12 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use alert_client::pb::{
-    Agreement, Alert, Code, Contact, Core, FieldRights, Identity, IdentityDocument, NameForm, NumberPlate, Object,
-    Owner, PartialDate, Party, Source, object::Detail,
+use alert_client::{
+    pb::{Agreement, Code, FieldRights, Party},
+    typed::*,
 };
 
-fn core(category: &str, reason: &str) -> Core {
+fn core(category: Category, reason: Reason) -> Core {
     static NEXT: AtomicU64 = AtomicU64::new(1);
     let owner = Owner::new("GB", "nca", Contact::staffed_24h("Test desk", "+44 20 7946 0100"));
     Core::new(owner, Source::new("UK", format!("TEST/{}", NEXT.fetch_add(1, Ordering::Relaxed))), category, reason)
@@ -15,21 +15,26 @@ fn core(category: &str, reason: &str) -> Core {
 
 /// A missing adult, who is to be protected.
 pub fn missing_person(forenames: &str, surname: &str, born: PartialDate) -> Alert {
-    let missing_person_case = Some(Code::new("missing-person-case", "adult-protection"));
-    let identity = Identity::new("confirmed", NameForm::new(forenames, surname)).born(born).with_gender("unknown");
-    Alert::person(Core { missing_person_case, ..core("missing", "missing-report") }, identity, "protect")
+    let core =
+        core(Category::MISSING, Reason::MISSING_REPORT).with_missing_person_case(MissingPersonCase::ADULT_PROTECTION);
+    let identity = Identity::new(IdentityKind::CONFIRMED, NameForm::new(forenames, surname));
+    Alert::person(core, identity.born(born).with_gender(Gender::UNKNOWN), Action::PROTECT)
 }
 
 /// A stolen passport, which is to be seized.
 pub fn stolen_passport(issuing_country: &str, number: &str) -> Alert {
     let passport = Detail::Document(IdentityDocument::new("passport", issuing_country, number));
-    Alert::object(core("object-seizure", "theft"), Object::new("document-issued", "stolen", passport), "seize")
+    Alert::object(
+        core(Category::OBJECT_SEIZURE, Reason::THEFT),
+        Object::new("document-issued", "stolen", passport),
+        "seize",
+    )
 }
 
 /// A stolen number plate, which is to be seized.
 pub fn stolen_plate(country: &str, number: &str) -> Alert {
-    let plate = Detail::NumberPlate(NumberPlate { number: number.into(), country: Some(Party::new(country)) });
-    Alert::object(core("object-seizure", "theft"), Object::new("number-plate", "stolen", plate), "seize")
+    let plate = Detail::NumberPlate(NumberPlate::new(country.into(), number));
+    Alert::object(core(Category::OBJECT_SEIZURE, Reason::THEFT), Object::new("number-plate", "stolen", plate), "seize")
 }
 
 /// An agreement that shares the other samples with the country of this code, for border control.

@@ -4,6 +4,8 @@
 mod gate;
 #[path = "store/reports.rs"]
 mod reports;
+#[path = "store/typed.rs"]
+mod typed;
 #[path = "store/writes.rs"]
 mod writes;
 
@@ -68,4 +70,16 @@ async fn paged_calls_are_followed_to_their_end_or_limit() {
     let pages = auditor.at_node(store.address().to_string()).pages(request);
     let records = pages.map(|page| page.unwrap().records).concat().await;
     assert_eq!(records.iter().filter(|record| record.operation == "list").count(), 2);
+}
+
+#[tokio::test]
+async fn every_typed_constant_is_in_its_default_code_list() {
+    let request = pb::GetRulesRequest { kind: pb::RuleKind::CodeLists.into(), ..Default::default() };
+    let store = TestStore::start();
+    let rules = store.policy().rules(request).await.unwrap().rules.unwrap().rules;
+    let Some(pb::rules::Rules::CodeLists(all)) = rules else { panic!("{rules:?}") };
+    for (name, value) in alert_client::typed::CONSTANTS {
+        let list = all.lists.iter().find(|it| it.name == *name).unwrap();
+        assert!(list.entries.iter().any(|it| it.value == *value), "{name} {value}");
+    }
 }

@@ -74,6 +74,16 @@ impl Filter {
             && self.subject.as_ref().is_none_or(|wanted| Subject::asked_in(record).iter().any(|it| it.contains(wanted)))
     }
 
+    /// Empty unless it is about one alert.
+    pub fn alert_id(&self) -> &str {
+        &self.terms.alert_id
+    }
+
+    /// True if the filter has a name or a number, and this query asks for them.
+    pub fn seeks(&self, query: &pb::Query) -> bool {
+        self.subject.as_ref().is_some_and(|wanted| Subject::of(query.clone()).contains(wanted))
+    }
+
     pub(crate) fn has_name(&self) -> bool {
         !self.terms.name.is_empty()
     }

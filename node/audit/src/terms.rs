@@ -96,7 +96,7 @@ pub struct Subject {
 }
 
 impl Subject {
-    fn of(query: pb::Query) -> Self {
+    pub(crate) fn of(query: pb::Query) -> Self {
         let (person, vehicle) = (query.person.unwrap_or_default(), query.vehicle.unwrap_or_default());
         let mut names = person.names;
         let mut born = person.birth_date.and_then(|date| Some([date.year?, date.month?, date.day?]));

@@ -1,7 +1,11 @@
 //! Search queries.
 
-use crate::v1::{
-    DocumentQuery, GetRequest, NumberPlate, PartialDate, PersonQuery, Query, SearchRequest, Traveller, VehicleQuery,
+use crate::{
+    v1::{
+        DocumentQuery, GetRequest, NumberPlate, ObjectQuery, PartialDate, PersonQuery, Query, SearchRequest, Traveller,
+        VehicleQuery,
+    },
+    values::{Country, Gender, ObjectClass},
 };
 
 impl Query {
@@ -14,6 +18,51 @@ impl Query {
     #[must_use]
     pub fn born(mut self, date: PartialDate) -> Self {
         self.person.get_or_insert_default().birth_date = Some(date);
+        self
+    }
+
+    /// Sets the person's gender. Another one lowers a candidate's score.
+    #[must_use]
+    pub fn with_gender(mut self, gender: impl Into<Gender>) -> Self {
+        self.person.get_or_insert_default().gender = Some(gender.into().into());
+        self
+    }
+
+    /// Adds a nationality of the person. Another one lowers a candidate's score.
+    #[must_use]
+    pub fn with_nationality(mut self, country: impl Into<Country>) -> Self {
+        self.person.get_or_insert_default().nationalities.push(country.into().into());
+        self
+    }
+
+    /// Also returns the likely namesakes that a search by name or MRZ leaves out. Call it after those are set.
+    #[must_use]
+    pub fn with_namesakes(mut self) -> Self {
+        self.person.iter_mut().for_each(|person| person.with_coincidences = true);
+        self.mrz_with_coincidences = !self.mrz.is_empty();
+        self
+    }
+
+    /// A person by a personal number that a state has issued.
+    pub fn national_number(number: impl Into<String>) -> Self {
+        Self {
+            person: Some(PersonQuery { national_number: number.into(), ..Default::default() }),
+            ..Default::default()
+        }
+    }
+
+    /// Also searches for this document, such as the one that the person presents. It replaces an earlier one.
+    #[must_use]
+    pub fn with_document(self, issuing_country: Country, number: impl Into<String>) -> Self {
+        let document =
+            DocumentQuery { number: number.into(), issuing_country: Some(issuing_country.into()), r#type: None };
+        Self { document: Some(document), ..self }
+    }
+
+    /// Also searches for this number plate. It replaces an earlier one.
+    #[must_use]
+    pub fn with_plate(mut self, plate: NumberPlate) -> Self {
+        self.vehicle.get_or_insert_default().plate = Some(plate);
         self
     }
 
@@ -36,6 +85,18 @@ impl Query {
     pub fn plate(number: impl Into<String>) -> Self {
         let plate = Some(NumberPlate { number: number.into(), country: None });
         Self { vehicle: Some(VehicleQuery { plate, ..Default::default() }), ..Default::default() }
+    }
+
+    /// A vehicle by its engine's number.
+    pub fn engine_number(number: impl Into<String>) -> Self {
+        let vehicle = VehicleQuery { engine_number: number.into(), ..Default::default() };
+        Self { vehicle: Some(vehicle), ..Default::default() }
+    }
+
+    /// An object of one class, by any of its numbers.
+    pub fn object(class: ObjectClass, number: impl Into<String>) -> Self {
+        let object = ObjectQuery { class: Some(class.into()), number: number.into(), ..Default::default() };
+        Self { object: Some(object), ..Default::default() }
     }
 
     /// A number of any kind.

@@ -66,7 +66,7 @@ async fn either_daily_quota_warns_the_owner_before_it_refuses_the_partner() {
     let search = || desk.run(PARTNER, &["search", "document", "X1234567", "--node", &node.client_address().unwrap()]);
     until_metric(&cluster, "alertstore_quota_used_ratio{agreement=\"agreement-fr\"} 0").await;
     (0..8).for_each(|_| assert_eq!(search().code, 0));
-    crate::probes::until_readyz(&node, 200, "has used 8 of its 10 calls a day on this node").await;
+    crate::probes::until_readyz(&node, 200, "has used 8 of its 10 calls a day on one node").await;
 
     desk.done("policy", Form::Table, &["agreement", "quota", ID, "--per-day", "1"]);
     assert_eq!(search().code, 0);

@@ -13,6 +13,7 @@ use alert_harness::process::{LocalCluster, NodeProcess, not_run, wait_until};
 use serde_json::json;
 
 use crate::{
+    console::{Console, browser::Browser, officer::search},
     curl::curl,
     desk::{Desk, Form},
     probes::{bring_up, until_metric, until_readyz},
@@ -225,4 +226,24 @@ async fn another_claim_does_not_make_a_second_person() {
     node.wait_ready().await.unwrap();
     let approved = run(&["approve", &id]);
     assert!(approved.talk.contains("verified in the same way"), "{approved:?}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_console_sends_the_current_token_and_searches_nothing_without_one() {
+    let Some(mut browser) = Browser::start("the console with a token") else { return };
+    let cluster = LocalCluster::builder().nodes(1).write().unwrap();
+    let desk = Desk::new(&cluster);
+    let Some((mut provider, _, policy)) = Provider::beside(&cluster.node(1).unwrap()) else { return };
+    let file = desk.file("token", provider.token("officer-1", "RS256"));
+    start(&desk, &policy).await;
+    let mut command = desk.command("search", &["console"]);
+    command.env("ALERTCTL_OFFICER_TOKEN_FILE", &file);
+    let console = Console::spawn(command);
+    browser.open(&console.url);
+    for (kind, expected) in [("RS256", "No hit"), ("expired", "has expired"), ("RS256", "No hit")] {
+        desk.file("token", provider.token("officer-1", kind));
+        search(&mut browser, &[("document", "X1234567")]);
+        browser.shows(&["with an officer's token", expected]);
+        assert_eq!(browser.text().contains("Not searched"), kind == "expired");
+    }
 }

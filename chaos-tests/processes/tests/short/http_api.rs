@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 
 use crate::{
     curl::{command, curl, is_missing, start},
+    desk::{Desk, Form},
     stage::{LIMIT, three},
 };
 
@@ -113,6 +114,27 @@ async fn the_examples_for_other_languages_work() {
     assert_eq!(shell(&cluster, retry)["repeatedRequest"], true);
     cluster.wait_same_state().await.unwrap();
     assert_eq!(shell(&cluster, search)["sources"][0]["candidates"], json!([]));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_partner_reports_a_hit_and_reads_its_answer_and_notices_with_curl() {
+    if is_missing("curl") || is_missing("jq") {
+        return;
+    }
+    let [call, search, report, answer, notices] = blocks("bash");
+    let cluster = start(LocalCluster::builder().nodes(1)).await;
+    let desk = Desk::new(&cluster);
+    let agreement = desk.file("agreement.json", include_str!("../../../../client/examples/agreement.json"));
+    let alert = desk.file("alert.json", include_str!("../../../../client/examples/missing-person.json"));
+    desk.done("policy", Form::Table, &["agreement", "put", &agreement]);
+    let id = desk.done("bureau", Form::Json, &["put", &alert]).value(Form::Json, "/alertId", "");
+    let run = |steps: &[&str]| stdout(command(&cluster, "bash").args(["-eo", "pipefail", "-c", &steps.concat()]));
+    let hit = run(&[call, search, report, "printf %s $HIT"]);
+    desk.done("bureau", Form::Table, &["hit", "answer", &hit, "Keep her safe."]);
+    assert!(run(&[call, &format!("HIT={hit}\n"), answer]).contains("Keep her safe."));
+    desk.done("bureau", Form::Table, &["cancel", &id, "--reason", "located", "--yes"]);
+    assert!(run(&[call, notices]).contains("This alert has ended"));
+    assert_eq!(run(&[call, notices]), "");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -19,6 +19,7 @@ mod verify;
 
 use std::path::PathBuf;
 
+use alert_audit::Filter;
 use alert_base::{party, time::field_ms};
 use alert_client::{pb, present};
 use clap::{Args, Subcommand, builder::NonEmptyStringValueParser};
@@ -81,7 +82,7 @@ enum Verb {
     },
     /// List every disclosure of one alert.
     WhoSaw {
-        /// The alert's id.
+        /// The alert's id, or its owner's reference.
         id: String,
         #[command(flatten)]
         scope: Scope,
@@ -159,7 +160,7 @@ struct Terms {
     /// The caller's country, by code or name.
     #[arg(long, value_parser = country)]
     country: Option<String>,
-    /// The caller's authority.
+    /// The caller's authority, by code or name.
     #[arg(long)]
     authority: Option<String>,
     /// The caller's system.
@@ -216,9 +217,12 @@ fn country(text: &str) -> Result<String, std::convert::Infallible> {
 }
 
 /// Prints the matching records. Says so if none has the caller that was asked for, which may be mistyped.
-async fn find(app: Option<&App>, output: Output, filter: pb::AuditFilter, scope: &Scope) -> Result<Exit, Failure> {
+async fn find(app: Option<&App>, output: Output, mut filter: pb::AuditFilter, scope: &Scope) -> Result<Exit, Failure> {
+    if let Some(app) = app {
+        names::resolve(app, None, &mut filter).await?;
+    }
     let pb::AuditCaller { country, authority, .. } = filter.caller.clone().unwrap_or_default();
-    let mut printer = Printer::new(output, filter.alert_id.clone());
+    let mut printer = Printer::new(output, Filter::new(filter.clone()).unwrap_or_default());
     let request =
         pb::FindAuditRequest { filter: Some(filter), from: scope.from, until: scope.until, ..Default::default() };
     let query = Query { request, archives: scope.archives.open(app).await?, ..Query::default() };
@@ -290,7 +294,7 @@ pub async fn run(app: &App, audit: Audit) -> Result<Exit, Failure> {
                 archives.clear();
             }
             let query = Query { receipt: Some(receipt.clone()), archives, ..Query::default() };
-            let mut printer = Printer::new(app.output, String::new());
+            let mut printer = Printer::new(app.output, Filter::default());
             let coverage = query.run(Some(app), |record| printer.push(record)).await?;
             let (assessment, not_found) =
                 (coverage.assess(), |message: &str| Failure { exit: Exit::NotFound, message: message.into() });

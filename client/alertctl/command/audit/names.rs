@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use alert_client::pb;
 
-use crate::{App, output::say};
+use crate::{App, exit::Failure, output::say};
 
 /// The most alerts, and the most officers, that one call describes.
 const NAMES_MAX: usize = 1000;
@@ -38,6 +38,39 @@ pub async fn describe(app: &App, request: pb::DescribeAuditRequest) -> pb::Audit
     })
 }
 
+/// Replaces an alert's reference with its id, and an authority's name with its code.
+pub async fn resolve(app: &App, context: Option<pb::CallContext>, filter: &mut pb::AuditFilter) -> Result<(), Failure> {
+    let is_id = filter.alert_id.is_empty() || uuid::Uuid::parse_str(&filter.alert_id).is_ok();
+    let reference = if is_id { String::new() } else { filter.alert_id.clone() };
+    let authority_name = filter.caller.as_ref().map(|it| it.authority.clone()).unwrap_or_default();
+    if reference.is_empty() && authority_name.is_empty() {
+        return Ok(());
+    }
+    let request = pb::DescribeAuditRequest { context, reference, authority_name, ..Default::default() };
+    let found = describe(app, request).await;
+    if let Some(caller) = filter.caller.as_mut().filter(|_| !found.authority.is_empty()) {
+        caller.authority = found.authority;
+    }
+    match &found.alerts_with_reference[..] {
+        [id] => filter.alert_id.clone_from(id),
+        // An alert of a live source.
+        [] if is_id || filter.alert_id.contains(':') => {}
+        [] => {
+            return Err(Failure::failed(
+                "this is no alert id, and no alert with this reference was found; an alert that is covert, blocked or \
+                 erased, or has a handling code, needs its id",
+            ));
+        }
+        ids => {
+            return Err(Failure::failed(format!(
+                "several alerts have this reference; ask for each: {}",
+                ids.join(", ")
+            )));
+        }
+    }
+    Ok(())
+}
+
 impl Names {
     pub async fn look_up(
         app: &App,
@@ -52,7 +85,8 @@ impl Names {
         }
         let to_wire = |Officer { officer_ref, verified_by }| pb::AuditOfficer { officer_ref, verified_by };
         let officers = verified.iter().cloned().map(to_wire).collect();
-        let request = pb::DescribeAuditRequest { context, read: None, alert_ids: alert_ids.clone(), officers };
+        let request =
+            pb::DescribeAuditRequest { context, alert_ids: alert_ids.clone(), officers, ..Default::default() };
         let found = describe(app, request).await;
         Self {
             references: alert_ids.into_iter().zip(found.alerts.into_iter().map(|it| it.reference)).collect(),

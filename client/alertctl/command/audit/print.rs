@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use alert_audit::Filter;
 use alert_client::{json, pb, present::one_line};
 use serde_json::Value;
 
@@ -22,16 +23,15 @@ const PART_RECORDS: usize = 2000;
 
 pub struct Printer {
     output: Output,
-    /// Empty unless the query is about one alert.
-    alert_id: String,
+    filter: Filter,
     part: Vec<pb::AuditRecord>,
     summary: Summary,
     has_begun: bool,
 }
 
 impl Printer {
-    pub fn new(output: Output, alert_id: String) -> Self {
-        Self { output, alert_id, part: Vec::new(), summary: Summary::default(), has_begun: false }
+    pub fn new(output: Output, filter: Filter) -> Self {
+        Self { output, filter, part: Vec::new(), summary: Summary::default(), has_begun: false }
     }
 
     /// True before the first record.
@@ -54,7 +54,7 @@ impl Printer {
     fn print_part(&mut self, end: &str) -> Result<(), Failure> {
         let (part, has_begun) = (std::mem::take(&mut self.part), std::mem::replace(&mut self.has_begun, true));
         if !self.output.is_json() {
-            return self.output.text(&table::records(&part, &self.alert_id, &Names::default()));
+            return self.output.text(&table::records(&part, &self.filter, &Names::default()));
         }
         let lines = Vec::from_iter(part.iter().map(|record| to_value(record).to_string())).join(",\n");
         self.output.text(&format!("{}{lines}{end}", if has_begun { "" } else { "{\"records\":[\n" }))
@@ -81,7 +81,7 @@ impl Printer {
 
     async fn text(&self, app: Option<&App>, coverage: &Coverage) -> String {
         let disclosed = self.part.iter().flat_map(|record| record.disclosed.iter().take(DISCLOSURES_SHOWN_MAX));
-        let alert_ids = match self.alert_id.as_str() {
+        let alert_ids = match self.filter.alert_id() {
             "" => disclosed.map(|it| it.alert_id.clone()).collect(),
             id => BTreeSet::from([id.to_owned()]),
         };
@@ -92,14 +92,14 @@ impl Printer {
             Some(app) => Names::look_up(app, None, alert_ids, officers).await,
             None => Names::default(),
         };
-        let subject = match (self.alert_id.as_str(), names.reference(&self.alert_id)) {
+        let subject = match (self.filter.alert_id(), names.reference(self.filter.alert_id())) {
             ("", _) => String::new(),
             (id, None) => format!("Alert {id}\n"),
             (id, Some(reference)) => format!("Alert {} ({id})\n", one_line(reference)),
         };
         let caution = if coverage.assess().gaps.is_empty() { "" } else { "; INCOMPLETE, see the gaps below" };
         let headline = format!("{subject}{found}{caution}");
-        let (summary, rows) = (self.summary.table(&names), table::records(&self.part, &self.alert_id, &names));
+        let (summary, rows) = (self.summary.table(&names), table::records(&self.part, &self.filter, &names));
         match (self.is_empty(), self.has_begun) {
             (true, _) => headline,
             (false, false) => format!("{headline}\n\n{summary}\n\n{rows}"),

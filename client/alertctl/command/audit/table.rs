@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use alert_audit::Filter;
 use alert_base::time::{field_ms, iso_text};
 use alert_client::{
-    json, pb,
+    pb,
     present::{self, WIDTH, one_line},
+    state::AuditSummary,
 };
-use serde_json::Value;
 
 use super::names::{Names, Officer};
 use crate::output::{shortened, terminal_width};
@@ -55,12 +56,12 @@ impl Summary {
     }
 }
 
-/// `alert_id` is empty unless the query is about one alert.
-pub fn records(records: &[pb::AuditRecord], alert_id: &str, names: &Names) -> String {
+/// `filter` has selected them.
+pub fn records(records: &[pb::AuditRecord], filter: &Filter, names: &Names) -> String {
     let rows = records.iter().map(|record| {
         let (officer, when) = (Officer::of(record), time(field_ms(&record.at).unwrap_or(0)));
         let (name, verified) = (officer_cell(&officer, names), verified_cell(&officer));
-        ([when, name, verified, record.operation.clone(), record.receipt.clone()], details(record, alert_id, names))
+        ([when, name, verified, record.operation.clone(), record.receipt.clone()], details(record, filter, names))
     });
     lay_out(["WHEN (UTC)", "OFFICER", VERIFIED, "OPERATION", "RECEIPT"], rows.collect())
 }
@@ -95,7 +96,8 @@ pub fn caller(caller: &Option<pb::AuditCaller>) -> String {
 }
 
 /// The caller's own words come last, so that they cannot pass for another detail.
-fn details(record: &pb::AuditRecord, alert_id: &str, names: &Names) -> String {
+fn details(record: &pb::AuditRecord, filter: &Filter, names: &Names) -> String {
+    let alert_id = filter.alert_id();
     let context = record.context.clone().unwrap_or_default();
     let mut disclosed = Vec::from_iter(record.disclosed.iter().filter_map(|it| match alert_id {
         "" => Some(format!("{} {}", it.what, names.reference(&it.alert_id).unwrap_or(&it.alert_id))),
@@ -107,45 +109,20 @@ fn details(record: &pb::AuditRecord, alert_id: &str, names: &Names) -> String {
         let more = disclosed.split_off(DISCLOSURES_SHOWN_MAX).len();
         disclosed.push(format!("and {more} more"));
     }
-    let mut asked = Vec::new();
-    in_words("", &json::asked(record).unwrap_or_default(), alert_id, &mut asked);
+    let summary = AuditSummary::of(record, alert_id, |query| filter.seeks(query));
     let parts = [
         ("", caller(&record.caller)),
         ("outcome ", if record.outcome == "Ok" { String::new() } else { record.outcome.clone() }),
         ("", if record.attempts.len() > 1 { format!("{} attempts", record.attempts.len()) } else { String::new() }),
+        ("", if record.disclosed.len() == 1 && summary.queries.is_none() { String::new() } else { summary.counts() }),
         ("", disclosed.join(", ")),
         ("purpose ", context.purpose.unwrap_or_default().value),
-        ("asked: ", shortened(&asked.join(", "), TEXT_CHARACTERS_MAX)),
+        ("asked: ", shortened(&summary.asked.join(", "), TEXT_CHARACTERS_MAX)),
         ("case ", context.case_ref),
         ("why: ", shortened(&context.justification, TEXT_CHARACTERS_MAX)),
     ];
     let given = parts.into_iter().filter(|(_, text)| !text.is_empty());
     Vec::from_iter(given.map(|(label, text)| format!("{label}{text}"))).join("; ")
-}
-
-/// Adds each value of a request after the name of its field, such as "birth date 1974-08-12". Leaves out paging,
-/// freshness and the alert that the whole answer is about.
-fn in_words(field: &str, value: &Value, alert_id: &str, words: &mut Vec<String>) {
-    let mut add = |text: &str| {
-        let spaced = |letter: char| letter.is_uppercase().then_some(' ').into_iter().chain(letter.to_lowercase());
-        words.push(format!("{} {text}", String::from_iter(field.chars().flat_map(spaced))));
-    };
-    match value {
-        _ if ["read", "pageSize", "pageToken", "token", "list"].contains(&field) => {}
-        Value::Null => {}
-        Value::String(text) if text == alert_id => {}
-        Value::String(text) => add(text),
-        Value::Bool(_) | Value::Number(_) => add(&value.to_string()),
-        Value::Array(values) => values.iter().for_each(|value| in_words(field, value, alert_id, words)),
-        Value::Object(fields) if fields.contains_key("year") => {
-            let [year, month, day] = ["year", "month", "day"].map(|part| value[part].as_u64().map(|it| it as _));
-            add(&present::date(year, month, day));
-        }
-        Value::Object(fields) => fields.iter().for_each(|(name, value)| {
-            // A code and a country are named by the field that holds them.
-            in_words(if name == "value" || name == "code" { field } else { name }, value, alert_id, words);
-        }),
-    }
 }
 
 /// The text on lines that no row starts like.
@@ -194,7 +171,7 @@ mod tests {
             outcome: "Ok".into(),
             ..Default::default()
         };
-        let text = records(&[record], "", &Names::default());
+        let text = records(&[record], &Filter::default(), &Names::default());
         assert!(text.contains("birth date 1974-08-12") && text.contains("names Anna Eriksson"), "{text}");
         assert!(text.lines().all(|line| line.chars().count() <= WIDTH + 2) && !text.contains('{'), "{text}");
         assert_eq!(text.lines().filter(|line| !line.starts_with("  ")).count(), 2, "{text}");

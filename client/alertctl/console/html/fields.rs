@@ -1,5 +1,6 @@
 //! Form controls, filled with the submitted values and their errors.
 
+use alert_proto::values::CONSTANTS;
 use maud::{Markup, html};
 
 use crate::{
@@ -26,11 +27,24 @@ impl Form {
         self.field(name, label, hint, control)
     }
 
-    /// A selection with `blank` as its first entry, or a text input if there are no choices.
-    pub fn select(&self, name: &str, label: &str, blank: &str, choices: &[Choice]) -> Markup {
-        if choices.is_empty() {
-            return self.input(name, label, &format!("If empty: {blank}"));
+    /// A selection from a code list. A role that may not read the lists is offered the default values, and can type others.
+    pub fn code(&self, console: &Console<'_>, list: &str, [name, label, blank]: [&str; 3]) -> Markup {
+        let choices = console.code_lists.choices(list);
+        if !choices.is_empty() {
+            return self.select(name, label, blank, &choices);
         }
+        let control = html! {
+            input type="text" id=(name) name=(name) value=(self.get(name)) list={ (name) "-values" }
+                aria-describedby={ (name) "-help" };
+            datalist id={ (name) "-values" } {
+                @for (_, value) in CONSTANTS.iter().filter(|(of, _)| *of == list) { option value=(value) {} }
+            }
+        };
+        self.field(name, label, &format!("Choose or type. If empty: {blank}"), control)
+    }
+
+    /// A selection with `blank` as its first entry.
+    pub fn select(&self, name: &str, label: &str, blank: &str, choices: &[Choice]) -> Markup {
         let control = html! {
             select id=(name) name=(name) aria-describedby={ (name) "-help" } {
                 option value="" { (blank) }
@@ -82,7 +96,7 @@ impl Form {
             fieldset {
                 legend { "Reason, for the audit log" }
                 div.columns {
-                    (self.select("purpose", "Purpose", &format!("{default} (default)"), &purposes))
+                    (self.code(console, "purpose", ["purpose", "Purpose", &format!("{default} (default)")]))
                     (self.input("case", "Case reference (optional)", ""))
                     (self.input("justification", "Justification (optional)", ""))
                 }

@@ -104,7 +104,8 @@ pub fn rows<'a>(rows: impl IntoIterator<Item = &'a Row>) -> Markup {
                         _ if is_action(row) => "Action to take",
                         label => label,
                     }) }
-                    dd { (row.text) }
+                    // The sheet has escaped the line breaks of the owner's instructions.
+                    dd { @if is_action(row) { (lines(&row.text.replace("\\n", "\n"))) } @else { (row.text) } }
                 }
             }
         }
@@ -121,10 +122,15 @@ pub fn is_action(row: &Row) -> bool {
     !row.is_detail && row.label.eq_ignore_ascii_case("action")
 }
 
+/// Untrusted text with its line breaks. Use it only within a cell, where no line can pass for another field.
+pub fn lines(text: &str) -> Markup {
+    html! { @for (number, line) in text.lines().enumerate() { @if number > 0 { br; } (one_line(line)) } }
+}
+
 /// Labelled values of untrusted text. Empty values are left out.
 pub fn facts<'a>(facts: impl IntoIterator<Item = (&'a str, String)>) -> Markup {
     html! {
-        dl { @for (label, text) in facts { @if !text.is_empty() { div { dt { (label) } dd { (one_line(&text)) } } } } }
+        dl { @for (label, text) in facts { @if !text.is_empty() { div { dt { (label) } dd { (lines(&text)) } } } } }
     }
 }
 

@@ -1,8 +1,9 @@
 //! Panels and tags that state a result. Each tone has its own shape and border as well as its own colour.
 
-use alert_client::{codes, pb, present};
+use alert_client::{Error, codes, pb, present};
 use maud::{Markup, html};
 
+use super::lines;
 use crate::exit::Failure;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -66,16 +67,42 @@ pub fn list<T: AsRef<str>>(items: impl IntoIterator<Item = T>) -> Markup {
     html! { ul { @for item in items { li { (present::one_line(item.as_ref())) } } } }
 }
 
+/// Why a call failed.
+pub struct Cause {
+    /// For an officer.
+    sentences: Vec<String>,
+    /// With codes and field paths, for support staff. Empty if it adds nothing.
+    details: String,
+}
+
+impl From<Failure> for Cause {
+    fn from(failure: Failure) -> Self {
+        Self { sentences: failure.message.lines().map(str::to_owned).collect(), details: String::new() }
+    }
+}
+
+impl From<Error> for Cause {
+    fn from(error: Error) -> Self {
+        let role =
+            (error.code == codes::NOT_PERMITTED).then(|| "Your certificate's role is not allowed to do this.".into());
+        let faults = error.faults.iter().map(present::fault_in_words);
+        let sentences = role.into_iter().chain([error.message.clone()]).chain(faults).collect();
+        Self { sentences, details: Failure::from(error).message }
+    }
+}
+
 /// The explanation of a failed call.
-pub fn cause(failure: &Failure) -> Markup {
+pub fn cause(cause: &Cause) -> Markup {
     html! {
-        @if failure.message.starts_with(codes::NOT_PERMITTED) { p { "Your certificate's role is not allowed to do this." } }
-        @for line in failure.message.lines() { p.note { (present::one_line(line)) } }
+        @for sentence in &cause.sentences { p { (present::one_line(sentence)) } }
+        @if !cause.details.is_empty() {
+            details { summary { "Details for support" } p.note { (lines(&cause.details)) } }
+        }
     }
 }
 
 /// A failed call.
-pub fn failure(heading: &str, failure: impl Into<Failure>) -> Markup {
+pub fn failure(heading: &str, failure: impl Into<Cause>) -> Markup {
     panel(Tone::Failed, heading, cause(&failure.into()))
 }
 

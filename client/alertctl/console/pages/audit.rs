@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use alert_client::{json, pb};
+use alert_audit::Filter;
+use alert_client::{codes, pb, present::one_line, state::AuditSummary};
 use jiff::Timestamp;
 use maud::{Markup, html};
 use uuid::Uuid;
@@ -11,12 +12,12 @@ use crate::{
     arguments,
     command::audit::{
         coverage::Explained,
-        names::{Names, Officer},
+        names::{self, Names, Officer},
         query::Query,
     },
     console::{
         Console,
-        form::Form,
+        form::{CONTEXT_FIELDS, Form},
         html::{
             Page, cells, code, count,
             fields::post,
@@ -27,12 +28,12 @@ use crate::{
         },
         limits::ROWS_MAX,
     },
-    output::shortened,
 };
 
 const FAILED: &str = "The audit log was not searched";
 
-const CELL_CHARACTERS_MAX: usize = 300;
+/// A cell with more items hides them until it is opened.
+const ITEMS_SHOWN_MAX: usize = 8;
 
 #[derive(Clone, Copy, PartialEq)]
 pub enum Kind {
@@ -51,11 +52,11 @@ impl Kind {
         let fields = html! {
             div.columns {
                 @match self {
-                    Self::WhoSaw => (form.input("alert", "Alert id", "A UUID, or SOURCE:ID for a remote alert")),
+                    Self::WhoSaw => (form.input("alert", "Alert", "Its reference or id, or SOURCE:ID for a remote alert")),
                     Self::Receipt => (form.input("receipt", "Receipt", "In full, as its holder received it")),
                     Self::Requests => {
                         (form.input("by", "Officer", "As named by the calling system"))
-                        (form.input("authority", "Authority", "As in its certificate"))
+                        (form.input("authority", "Authority", "Its name or code"))
                         (form.input("for-case", "Case of the request", "The reference that the officer gave"))
                         (form.input("number", "Number searched for", "Only letters and digits count"))
                         (form.input("name", "Name searched for", "Other spellings are not found"))
@@ -77,9 +78,8 @@ impl Kind {
         let (mut filter, mut receipt) = (pb::AuditFilter::default(), None);
         let error = match self {
             Self::WhoSaw => {
-                let remote = form.given("alert").filter(|id| id.contains(':')).unwrap_or_default();
-                filter.alert_id = Uuid::parse_str(form.get("alert")).map_or(remote, |id| id.to_string());
-                ("alert", "Enter the alert's id, which is a UUID or SOURCE:ID")
+                filter.alert_id = Uuid::parse_str(form.get("alert")).map_or(form.text("alert"), |id| id.to_string());
+                ("alert", "Enter the alert's reference or id")
             }
             Self::Requests => {
                 [filter.officer_ref, filter.case_ref, filter.number, filter.name] =
@@ -110,12 +110,18 @@ impl Kind {
 }
 
 pub async fn submit(kind: Kind, console: &Console<'_>, mut form: Form) -> Page {
-    let query = kind.query(&mut form);
+    let mut query = kind.query(&mut form);
     if !form.errors.is_empty() {
         return kind.page(console, &form, panel(Tone::Failed, FAILED, form.error_list()));
     }
-    let (mut records, mut total) = (VecDeque::new(), 0);
+    let terms = query.request.filter.get_or_insert_default();
+    if let Err(failure) = names::resolve(console.app, Some(form.context()), terms).await {
+        return kind.page(console, &form, panel::failure(FAILED, failure));
+    }
+    let filter = Filter::new(terms.clone()).unwrap_or_default();
+    let (mut records, mut total, mut written) = (VecDeque::new(), 0, Written::default());
     let keep = |record| {
+        written.add(&record);
         records.push_front(record);
         records.truncate(ROWS_MAX);
         total += 1;
@@ -123,9 +129,12 @@ pub async fn submit(kind: Kind, console: &Console<'_>, mut form: Form) -> Page {
     };
     let coverage = match query.run(Some(console.app), keep).await {
         Ok(coverage) => coverage,
+        Err(failure) if kind == Kind::Receipt && failure.message.starts_with(codes::REQUEST_INVALID) => {
+            return kind.page(console, &form, panel::failure("This receipt is not valid", failure));
+        }
         Err(failure) => return kind.page(console, &form, panel::failure(FAILED, failure)),
     };
-    let alert_id = query.request.filter.unwrap_or_default().alert_id;
+    let alert_id = filter.alert_id();
     let (assessment, mut gaps, mut accepted) = (coverage.assess(), Vec::new(), Vec::new());
     for (gap, acceptance) in &assessment.gaps {
         let Explained { is_accepted, extent, reason, sequel } = coverage.explain(gap, acceptance.as_ref());
@@ -134,7 +143,7 @@ pub async fn submit(kind: Kind, console: &Console<'_>, mut form: Form) -> Page {
             false => gaps.push(format!("{extent}: {reason}")),
         }
     }
-    let alert_ids = match alert_id.as_str() {
+    let alert_ids = match alert_id {
         "" => records.iter().flat_map(|it| &it.disclosed).map(|it| it.alert_id.clone()).collect(),
         id => BTreeSet::from([id.to_owned()]),
     };
@@ -150,7 +159,8 @@ pub async fn submit(kind: Kind, console: &Console<'_>, mut form: Form) -> Page {
     });
     let mut head = vec!["When", "Caller", "Officer", "Reason", "Operation", "Disclosed", "Receipt"];
     head.extend(records.iter().any(|it| !it.officer_verified_by.is_empty()).then_some("Officer verified by"));
-    let rows = html! { @for record in &records { tr { (cells(&row(record, &alert_id, &names)[..head.len()])) } } };
+    let has_verification = head.len() > 7;
+    let rows = html! { @for record in &records { (row(record, &filter, &names, has_verification)) } };
     let (tone, headline) = match kind {
         Kind::WhoSaw => (Tone::Found, format!("{} found", count(total, "disclosure"))),
         Kind::Requests => (Tone::Found, format!("{} found", count(total, "request"))),
@@ -166,35 +176,75 @@ pub async fn submit(kind: Kind, console: &Console<'_>, mut form: Form) -> Page {
         @if !gaps.is_empty() { (panel(Tone::Caution, "The answer is incomplete", list(&gaps))) }
         @if !accepted.is_empty() { (panel(Tone::Caution, "Lost records, accepted by an auditor", list(&accepted))) }
         (panel(tone, &headline, html! {
-            @if let Some(reference) = names.reference(&alert_id) { p { "Alert: " (reference) } }
+            @if !alert_id.is_empty() {
+                p { "Alert: " (one_line(names.reference(alert_id).unwrap_or_default())) " " (one_line(alert_id)) }
+            }
+            @if kind == Kind::Requests { (written.words()) }
             p { "Logs searched:" } (list(covered))
         }))
-        @if !records.is_empty() { div.audit { (table("Records, newest first", &head, rows)) } }
+        @if !records.is_empty() {
+            form.audit method="post" action="who-saw" {
+                (form.hidden(&CONTEXT_FIELDS))
+                (table("Records, newest first", &head, rows))
+            }
+        }
         h2 { "Change the query" }
     };
     kind.page(console, &form, results)
 }
 
-fn row(record: &pb::AuditRecord, alert_id: &str, names: &Names) -> [String; 8] {
+/// The writes of all records that were found.
+#[derive(Default)]
+struct Written {
+    added: usize,
+    changed: usize,
+    syncs: Vec<String>,
+}
+
+impl Written {
+    fn add(&mut self, record: &pb::AuditRecord) {
+        let AuditSummary { added, changed, sync, .. } = AuditSummary::of(record, "", |_| false);
+        (self.added, self.changed) = (self.added + added, self.changed + changed);
+        self.syncs.extend(sync.map(|sync| format!("{}: completed {sync}", time(&record.at))));
+    }
+
+    fn words(&self) -> Markup {
+        html! {
+            @if self.added + self.changed > 0 { p { "Alerts: " (self.added) " added, " (self.changed) " changed." } }
+            (folded(self.syncs.iter().map(|it| html! { (one_line(it)) }).collect(), "sync"))
+        }
+    }
+}
+
+/// All of `items`, each on a line.
+fn folded(items: Vec<Markup>, noun: &str) -> Markup {
+    let lines = html! { @for item in &items { div { (item) } } };
+    html! { @if items.len() > ITEMS_SHOWN_MAX { details { summary { (count(items.len(), noun)) } (lines) } } @else { (lines) } }
+}
+
+fn row(record: &pb::AuditRecord, filter: &Filter, names: &Names, has_verification: bool) -> Markup {
     let (caller, context) = (record.caller.clone().unwrap_or_default(), record.context.clone().unwrap_or_default());
-    let at = record.at.and_then(|at| Timestamp::from_second(at.seconds).ok());
+    let (at, alert_id) = (record.at.and_then(|at| Timestamp::from_second(at.seconds).ok()), filter.alert_id());
+    let summary = AuditSummary::of(record, alert_id, |query| filter.seeks(query));
     let disclosed =
         record.disclosed.iter().filter(|it| alert_id.is_empty() || it.alert_id.eq_ignore_ascii_case(alert_id));
-    let disclosed = disclosed.map(|it| match alert_id {
-        "" => match names.reference(&it.alert_id) {
-            Some(reference) => format!("{} {reference} ({}), version {}", it.what, it.alert_id, it.version),
-            None => format!("{} {}, version {}", it.what, it.alert_id, it.version),
-        },
-        _ => format!("{}, version {}", it.what, it.version),
+    let disclosed = disclosed.map(|it| {
+        html! {
+            (one_line(&it.what))
+            // These two name a source.
+            @if matches!(it.what.as_str(), "query" | "older-data") { " " (one_line(&it.alert_id)) } @else {
+                @if alert_id.is_empty() {
+                    " " button.link name="alert" value=(it.alert_id) title="Who saw this alert" {
+                        (one_line(names.reference(&it.alert_id).unwrap_or(&it.alert_id)))
+                    }
+                }
+                ", version " (it.version)
+            }
+        }
     });
-    let mut operation = vec![record.operation.clone()];
-    operation.extend((record.outcome != "Ok").then(|| format!("({})", record.outcome)));
-    if let Some(asked) = json::asked(record).filter(|_| alert_id.is_empty()) {
-        let text = format!("{:#}", asked.get("query").unwrap_or(&asked)).replace(['"', '{', '}', '[', ']'], "");
-        operation.extend(text.split_whitespace().map(str::to_owned));
-    }
     let reason = [code(&context.purpose), context.case_ref, context.justification];
-    [
+    let verified_by = if record.officer_verified_by.is_empty() { "nobody" } else { &record.officer_verified_by };
+    let who = [
         at.map(|at| at.strftime("%Y-%m-%d %H:%M:%S UTC").to_string()).unwrap_or_default(),
         format!("{} {} {}", caller.country.unwrap_or_default().code, caller.authority, caller.system),
         match names.officer(&Officer::of(record)) {
@@ -202,9 +252,20 @@ fn row(record: &pb::AuditRecord, alert_id: &str, names: &Names) -> [String; 8] {
             None => context.officer_ref,
         },
         Vec::from_iter(reason.into_iter().filter(|part| !part.is_empty())).join("; "),
-        shortened(&operation.join(" "), CELL_CHARACTERS_MAX),
-        shortened(&Vec::from_iter(disclosed).join("; "), CELL_CHARACTERS_MAX),
-        record.receipt.clone(),
-        if record.officer_verified_by.is_empty() { "nobody" } else { &record.officer_verified_by }.into(),
-    ]
+    ];
+    html! {
+        tr {
+            (cells(who))
+            td {
+                strong { (one_line(&record.operation)) }
+                @if record.outcome != "Ok" { " (" (one_line(&record.outcome)) ")" }
+                div { (one_line(&summary.counts())) }
+                @if alert_id.is_empty() && summary.sync.is_none() {
+                    (folded(summary.asked.iter().map(|it| html! { (one_line(it)) }).collect(), "value"))
+                }
+            }
+            td { (folded(disclosed.collect(), "alert")) }
+            (cells([&*record.receipt].into_iter().chain(has_verification.then_some(verified_by))))
+        }
+    }
 }

@@ -17,6 +17,9 @@ pub const CONFIRM: &str = "A candidate is not a hit. Confirm the identity before
 /// The fields that name a candidate and the search that found it.
 const CANDIDATE_FIELDS: [&str; 5] = ["alert", "version", "search-id", "receipt", "traveller"];
 
+/// The field with the ids of the searches that "Back to the results" has repeated.
+pub const EARLIER: &str = "earlier-searches";
+
 /// The search that found a candidate.
 pub struct Origin<'a> {
     pub search_id: &'a str,
@@ -59,6 +62,7 @@ pub fn card(form: &Form, candidate: &pb::Candidate, origin: &Origin<'_>) -> Mark
                     input type="hidden" name=(name) value=(value);
                 }
                 (search_fields(form))
+                (form.hidden(&[EARLIER]))
                 button {
                     "Open the record" span.unseen { " of " (sheet.heading) }
                     @if is_from_list { " (new tab)" }
@@ -75,7 +79,7 @@ pub fn search_fields(form: &Form) -> Markup {
 
 /// Hidden fields that pass the candidate and its search on to the next page.
 pub fn candidate_fields(form: &Form) -> Markup {
-    html! { (form.hidden(&CANDIDATE_FIELDS)) (search_fields(form)) }
+    html! { (form.hidden(&CANDIDATE_FIELDS)) (search_fields(form)) (form.hidden(&[EARLIER])) }
 }
 
 /// A button that repeats the search. Results are not cached, so the browser's own button cannot return to them.
@@ -84,6 +88,7 @@ pub fn back_to_results(form: &Form) -> Markup {
         @if QUERY_FIELDS.iter().any(|name| !form.get(name).is_empty()) {
             form method="post" action="search" {
                 (search_fields(form))
+                input type="hidden" name=(EARLIER) value={ (form.get(EARLIER)) " " (form.get("search-id")) };
                 button #back .secondary { "Back to the results" }
             }
         }

@@ -1,6 +1,9 @@
 //! One hit with its conversation, and the forms to answer it, add a message, or mark notices as read.
 
-use alert_client::{AlertClient, Error, pb, present};
+use alert_client::{
+    AlertClient, Error, pb, present,
+    state::{self, HitStatus},
+};
 use alert_cluster_config::identity::roles::BUREAU;
 use maud::{Markup, html};
 use uuid::Uuid;
@@ -18,7 +21,7 @@ use crate::{
         },
     },
     deliveries::Deliveries,
-    inbox::{self, Words},
+    inbox,
 };
 
 pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
@@ -34,8 +37,8 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
             panel(Tone::Failed, "Not sent", form.error_list())
         }
         _ => match send(client, &form).await {
-            Ok(response) if inbox::is_discarded(form.get("text"), &response) => {
-                panel(Tone::Caution, "Your message is not stored", html! { p { (inbox::DISCARDED) } })
+            Ok(response) if state::is_discarded(form.get("text"), &response) => {
+                panel(Tone::Caution, "Your message is not stored", html! { p { (state::DISCARDED) } })
             }
             Ok(_) => {
                 ["text", "key"].into_iter().for_each(|name| form.set(name, ""));
@@ -53,15 +56,16 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
     let shown = match client.hit(pb::GetHitRequest { hit_id: form.text("hit"), ..Default::default() }).await {
         Ok(response) => {
             let hit = response.hit.unwrap_or_default();
+            console.opened.lock().extend(hit.answered_at.map(|_| hit.id.clone()));
             let deliveries = Deliveries::after_write(client, &hit).await;
-            let entry = inbox::entry(client, &hit).await;
+            let entry = client.inbox_entry(&hit).await;
             notices = html! { (hit_news::watch(&hit)) (unread(console, &entry)) };
             // The owner abroad answers a hit that has reached it.
             may_answer &= entry.due_at.is_some() && (!deliveries.is_foreign(&hit) || deliveries.is_waiting(&hit));
             content(
                 console,
                 &pb::Hit { answer_due_at: entry.due_at.or(hit.answer_due_at), ..hit },
-                Words::of(&entry),
+                HitStatus::of(&entry),
                 &deliveries,
             )
         }
@@ -79,7 +83,7 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
 
 /// The unread notices, with a button for their reporter. It names exactly these, so a later one stays unread.
 pub fn unread(console: &Console<'_>, entry: &pb::InboxEntry) -> Markup {
-    let (notices, hit) = (inbox::unread(entry), entry.hit.clone().unwrap_or_default());
+    let (notices, hit) = (HitStatus::of(entry).unread_notices, entry.hit.clone().unwrap_or_default());
     if notices.is_empty() {
         return html! {};
     }
@@ -95,7 +99,7 @@ pub fn unread(console: &Console<'_>, entry: &pb::InboxEntry) -> Markup {
     panel(Tone::Caution, &count(notices.len(), "unread notice"), body)
 }
 
-fn is_reporter(console: &Console<'_>, hit: &pb::Hit) -> bool {
+pub fn is_reporter(console: &Console<'_>, hit: &pb::Hit) -> bool {
     let (party, authority) = (hit.reported_by.clone(), hit.reporting_authority.clone());
     let reporter = (&party.unwrap_or_default().code, &authority.unwrap_or_default().value);
     console.caller().is_none_or(|it| (&it.country, &it.authority) == reporter)
@@ -119,13 +123,13 @@ async fn send(client: &AlertClient, form: &Form) -> Result<pb::HitResponse, Erro
     }
 }
 
-fn content(console: &Console<'_>, hit: &pb::Hit, words: Words, deliveries: &Deliveries) -> Markup {
+fn content(console: &Console<'_>, hit: &pb::Hit, words: HitStatus, deliveries: &Deliveries) -> Markup {
     html! {
         (undelivered(hit, deliveries).unwrap_or_default())
         (facts([
-            ("Subject", words.subject),
-            ("Category", words.category),
-            ("Waits for", words.turn),
+            ("Subject", words.subject.clone()),
+            ("Category", words.category.clone()),
+            ("Waits for", words.waits_for()),
             ("Officer", words.officer),
             ("Owner's contact", words.owners_contact),
         ]))

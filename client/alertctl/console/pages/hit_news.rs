@@ -2,7 +2,10 @@
 //!
 //! It has no button to mark a notice as read, because it changes while it is read.
 
-use alert_client::{pb, state::alert_has_ended};
+use alert_client::{
+    pb,
+    state::{self, HitStatus, alert_has_ended},
+};
 use maud::{Markup, html};
 
 use super::hits;
@@ -24,7 +27,7 @@ const PATH: &str = "hit-news";
 
 /// For a page that shows `hit` with its unread notices.
 pub fn watch(hit: &pb::Hit) -> Markup {
-    let shown = inbox::ids(&inbox::unread(&inbox::plain(hit)));
+    let shown = inbox::ids(&HitStatus::of(&state::entry_of(hit)).unread_notices);
     live(PATH, &[("hit", &hit.id), ("shown", &shown), ("cursor", "")], content(hit, &shown))
 }
 
@@ -49,7 +52,7 @@ pub async fn refresh(console: &Console<'_>, form: &Form) -> Page {
 
 /// `shown` has the ids of the notices that the rest of the page shows.
 fn content(hit: &pb::Hit, shown: &str) -> Markup {
-    let mut notices = inbox::unread(&inbox::plain(hit));
+    let mut notices = HitStatus::of(&state::entry_of(hit)).unread_notices;
     notices.retain(|notice| !shown.split(' ').any(|id| id == notice.id.to_string()));
     let open = html! { input type="hidden" name="hit" value=(hit.id); button #reopen { "Open the hit again" } };
     html! {

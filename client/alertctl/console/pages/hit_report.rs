@@ -2,7 +2,7 @@
 
 use std::time::SystemTime;
 
-use alert_client::{AlertClient, Error, codes, pb, present};
+use alert_client::{AlertClient, Error, codes, pb, present, state};
 use maud::{Markup, html};
 
 use super::{candidates, hit, hit_news, hits};
@@ -15,15 +15,17 @@ use crate::{
         form::{FieldError, Form},
         html::{
             Page, code, facts,
-            fields::post,
             panel::{
                 Tone, panel, {self},
             },
         },
     },
     deliveries::Deliveries,
-    inbox, traveller,
+    traveller,
 };
+
+/// Buttons elsewhere on the page submit this form too, to keep what was typed.
+pub const FORM_ID: &str = "report-form";
 
 /// The default outcomes, for partners, who may not read the code lists.
 const OUTCOMES: [(&str, &str); 4] = [
@@ -57,14 +59,14 @@ pub fn fields(console: &Console<'_>, form: &Form) -> Markup {
         (form.input("place", "Place", "For example, Dover Eastern Docks, lane 4"))
         (form.input("country", "Country (optional)", ""))
         (form.input("when", "Time (optional)", "For example, 04/03/2026 14:30 GMT. If empty: the current time"))
-        (form.select("taken", "Action taken", "None", &console.code_lists.choices("action")))
+        (form.code(console, "action", ["taken", "Action taken", "None"]))
         (form.textarea("circumstances", "Circumstances (optional)", ""))
         (form.input("contact", "Contact (optional)", "The person or desk that the owner can call"))
         (form.input("phone", "Telephone (optional)", "With the country calling code"))
         (form.textarea("reason", "If the action was not possible, why not?", ""))
         button #send { "Send the report" }
     };
-    html! { div.narrow { (post("report", fields)) } }
+    html! { form #(FORM_ID) .narrow method="post" action="report" autocomplete="off" spellcheck="false" { (fields) } }
 }
 
 pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
@@ -81,7 +83,9 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
     let (client, context) = (&console.app.client, form.context());
     // The request id covers concurrent submissions, but the store forgets it after an hour.
     // A failed lookup must not keep a hit from being reported.
-    if let Ok(Some(earlier)) = earlier(client, &context, &hit, |it| repeats(&hit, it)).await {
+    if let Ok(Some(earlier)) =
+        earlier(client, &context, &hit, |it| repeats(&hit, it) || repeats_earlier(&form, &hit, it)).await
+    {
         return again(&form, already_reported(console, &earlier));
     }
     let keyed = pb::CallContext { request_id: Some(request_id(&hit)), ..context.clone() };
@@ -127,7 +131,7 @@ fn field_error(fault: &pb::Fault) -> FieldError {
     match FAULT_FIELDS.iter().find(|(prefix, ..)| path.starts_with(prefix)) {
         Some((_, "place", _)) if fault.code == "REQUIRED" => ("place", "Enter the place of the hit".to_owned()),
         Some((_, name, label)) => (name, format!("{label}: {}", present::one_line(&fault.message))),
-        None => ("outcome", present::fault(fault)),
+        None => ("outcome", present::fault_in_words(fault)),
     }
 }
 
@@ -186,12 +190,17 @@ fn repeats(hit: &pb::Hit, stored: &pb::Hit) -> bool {
     has_same_outcome(hit, stored) && (!is_from_list || traveller::is_same(&hit.traveller, &stored.traveller))
 }
 
+/// "Back to the results" searches again, under a new id.
+fn repeats_earlier(form: &Form, hit: &pb::Hit, stored: &pb::Hit) -> bool {
+    stored.outcome == hit.outcome && form.get(candidates::EARLIER).split_whitespace().any(|id| id == stored.search_id)
+}
+
 fn has_same_outcome(hit: &pb::Hit, stored: &pb::Hit) -> bool {
     stored.search_id == hit.search_id && stored.outcome == hit.outcome
 }
 
 fn notices(console: &Console<'_>, hit: &pb::Hit) -> Markup {
-    html! { (hit_news::watch(hit)) (hit::unread(console, &inbox::plain(hit))) }
+    html! { (hit_news::watch(hit)) (hit::unread(console, &state::entry_of(hit))) }
 }
 
 fn already_reported(console: &Console<'_>, stored: &pb::Hit) -> Markup {

@@ -1,6 +1,8 @@
 //! The inbox: unread notices, open findings, the hits that wait for either side, and recently answered ones.
 
-use alert_client::{AlertClient, Error, StreamExt, codes, pb, present};
+use std::{collections::HashSet, time::SystemTime};
+
+use alert_client::{AlertClient, Error, StreamExt, codes, pb, present, state::HitStatus};
 use data_encoding::HEXLOWER;
 use jiff::Timestamp;
 use maud::{Markup, html};
@@ -21,14 +23,16 @@ use crate::{
         limits::ROWS_MAX,
     },
     deliveries::Deliveries,
-    findings,
-    inbox::{self, Words},
+    findings, inbox,
 };
 
 /// Hits of one call.
 const PAGE_HITS: u32 = 500;
 /// An answered hit is listed for this long after its report.
 const RECENT_S: i64 = 7 * 24 * 3600;
+
+/// The answered hits whose pages this console has shown since their answer, by id.
+pub type Opened = HashSet<String>;
 
 /// The hits that match `wanted`, until there are [`ROWS_MAX`]. A page token is left if more may exist.
 pub async fn list(
@@ -45,12 +49,6 @@ pub async fn list(
         found = pb::ListHitsResponse { hits: found.hits, ..page };
     }
     Ok(found)
-}
-
-/// The seconds by which the answer to a hit is late; `None` if it is not.
-fn overdue_s(entry: &pb::InboxEntry, now_s: i64) -> Option<i64> {
-    let due = entry.due_at?;
-    (now_s >= due.seconds).then(|| now_s - due.seconds)
 }
 
 /// The next cursor, and what has changed since the one in `form`. `None` means that anything may have.
@@ -73,11 +71,10 @@ pub async fn inbox(console: &Console<'_>, form: &Form) -> Page {
     page(match load(client, now_s).await {
         Ok((response, deliveries)) => {
             let findings = finding::open(response.open_findings, findings::open(client, &response, ROWS_MAX).await);
-            live(
-                "hits",
-                &[("cursor", &cursor)],
-                html! { (unread(&response)) (findings) (content(response, &deliveries, now_s)) },
-            )
+            let opened = console.opened.lock().clone();
+            let is_new = |hit: &pb::Hit| super::hit::is_reporter(console, hit) && !opened.contains(&hit.id);
+            let hits = content(&response, &deliveries, SystemTime::now(), &is_new);
+            live("hits", &[("cursor", &cursor)], html! { (unread(&response)) (findings) (hits) })
         }
         Err(error) if error.code == codes::NOT_PERMITTED => panel::failure("The hits could not be listed", error),
         Err(error) => {
@@ -108,7 +105,8 @@ async fn load(client: &AlertClient, now_s: i64) -> Result<(pb::Inbox, Deliveries
 
 /// Only a hit's own page can mark a notice as read, because this one changes while it is read.
 fn unread(response: &pb::Inbox) -> Markup {
-    let of_entry = |entry| inbox::unread(entry).into_iter().map(move |notice| (Words::of(entry), notice));
+    let of_entry =
+        |entry| HitStatus::of(entry).unread_notices.into_iter().map(move |notice| (HitStatus::of(entry), notice));
     let notices = Vec::from_iter(response.entries.iter().flat_map(of_entry));
     let body = html! {
         @for (words, notice) in &notices {
@@ -119,10 +117,16 @@ fn unread(response: &pb::Inbox) -> Markup {
     html! { @if !notices.is_empty() { (live_panel(Tone::Caution, &count(notices.len(), "unread notice"), body)) } }
 }
 
-fn content(response: pb::Inbox, deliveries: &Deliveries, now_s: i64) -> Markup {
+/// `is_new` says whether the user has yet to read the answer to a hit.
+fn content(
+    response: &pb::Inbox,
+    deliveries: &Deliveries,
+    now: SystemTime,
+    is_new: &dyn Fn(&pb::Hit) -> bool,
+) -> Markup {
     let (answered, waiting): (Vec<_>, Vec<_>) =
         response.entries.iter().partition(|it| it.turn() == pb::HitTurn::Nobody);
-    let late = waiting.iter().filter(|hit| overdue_s(hit, now_s).is_some()).count();
+    let late = waiting.iter().filter(|hit| HitStatus::of(hit).overdue(now).is_some()).count();
     let (tone, heading) = match (late, waiting.len()) {
         _ if response.is_truncated => (Tone::Caution, "The list is incomplete: use alertctl hit list".to_owned()),
         (0, 0) => (Tone::Clear, "No hit waits for an answer".to_owned()),
@@ -130,8 +134,8 @@ fn content(response: pb::Inbox, deliveries: &Deliveries, now_s: i64) -> Markup {
         (_, all) => (Tone::Caution, format!("{}, {all} unanswered", count(late, "overdue hit"))),
     };
     let scope = html! { p { "This covers hits on your alerts, and hits that your authority reported." } };
-    let head = |time| ["State", time, "Subject", "Outcome", "Reported by", "Hit"];
-    let rows = |hits: &[&pb::InboxEntry]| html! { @for hit in hits { (row(hit, deliveries, now_s)) } };
+    let head = |time| ["Hit", "State", time, "Subject", "Outcome", "Reported by"];
+    let rows = |hits: &[&pb::InboxEntry]| html! { @for hit in hits { (row(hit, deliveries, now, is_new)) } };
     html! {
         (live_panel(tone, &heading, scope))
         (panel::quorum_caution(&response.answer))
@@ -142,45 +146,49 @@ fn content(response: pb::Inbox, deliveries: &Deliveries, now_s: i64) -> Markup {
     }
 }
 
-fn row(entry: &pb::InboxEntry, deliveries: &Deliveries, now_s: i64) -> Markup {
-    let (hit, words) = (&entry.hit.clone().unwrap_or_default(), Words::of(entry));
-    let subject = if words.subject.is_empty() { present::one_line(&hit.alert_id).into_owned() } else { words.subject };
+fn row(entry: &pb::InboxEntry, deliveries: &Deliveries, now: SystemTime, is_new: &dyn Fn(&pb::Hit) -> bool) -> Markup {
+    let (hit, words) = (&entry.hit.clone().unwrap_or_default(), HitStatus::of(entry));
+    let subject = present::one_line(if words.subject.is_empty() { &hit.alert_id } else { &words.subject });
     let by =
         format!("{} {}", present::party(&hit.reported_by.clone().unwrap_or_default()), code(&hit.reporting_authority));
     html! {
         tr {
+            td { button.secondary id={ "hit-" (hit.id) } name="hit" value=(hit.id) {
+                "Open" span.unseen { " hit " (hit.id) }
+            } }
             td {
-                @if entry.turn() == pb::HitTurn::Nobody { "Answered" } @else { "Waiting for the " (words.turn) }
-                @if let Some(seconds) = overdue_s(entry, now_s) {
-                    " " (tag(Tone::Caution, &format!("Overdue by {}", age(seconds))))
+                @if entry.turn() == pb::HitTurn::Nobody { "Answered" } @else { "Waiting for the " (words.waits_for()) }
+                @if let Some(late) = words.overdue(now) {
+                    " " (tag(Tone::Caution, &format!("Overdue by {}", age(late.as_secs() as i64))))
                 }
                 @if !entry.unread_notices.is_empty() { " " (tag(Tone::Caution, "Unread notice")) }
+                @if hit.answered_at.is_some() && is_new(hit) { " " (tag(Tone::Found, "Answer not opened here")) }
                 @if deliveries.is_waiting(hit) { " " (tag(Tone::Caution, "Not delivered")) }
             }
             (cells([time(&entry.due_at.or(hit.answered_at.filter(|_| entry.turn() == pb::HitTurn::Nobody)))]))
             td { (subject) div { (words.category) } @if !words.traveller.is_empty() { div { "Traveller: " (words.traveller) } } }
             td { (present::one_line(&code(&hit.outcome))) div { (words.place) } }
             td { (present::one_line(&by)) div { (words.officer) } div { (words.contact) } }
-            td { button.secondary id={ "hit-" (hit.id) } name="hit" value=(hit.id) {
-                "Open" span.unseen { " hit " (hit.id) }
-            } }
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use alert_client::state::entry_of;
+
     use super::*;
 
     #[test]
     fn only_an_unanswered_hit_past_its_deadline_is_overdue() {
         let at = |seconds| Some(prost_types::Timestamp { seconds, nanos: 0 });
         let hit = pb::Hit { answer_due_at: at(1000), ..Default::default() };
-        let entry = inbox::plain(&hit);
-        assert_eq!((overdue_s(&entry, 999), overdue_s(&entry, 1060)), (None, Some(60)));
-        assert_eq!(overdue_s(&inbox::plain(&pb::Hit { answered_at: at(1030), ..hit }), 1060), None);
-        let page = content(pb::Inbox { entries: vec![entry], ..Default::default() }, &Deliveries::default(), 1600)
-            .into_string();
+        let time = |seconds| SystemTime::UNIX_EPOCH + std::time::Duration::from_secs(seconds);
+        let overdue_s = |hit: &pb::Hit, now| Some(HitStatus::of(&entry_of(hit)).overdue(time(now))?.as_secs());
+        assert_eq!((overdue_s(&hit, 999), overdue_s(&hit, 1060)), (None, Some(60)));
+        assert_eq!(overdue_s(&pb::Hit { answered_at: at(1030), ..hit.clone() }, 1060), None);
+        let inbox = pb::Inbox { entries: vec![entry_of(&hit)], ..Default::default() };
+        let page = content(&inbox, &Deliveries::default(), time(1600), &|_| false).into_string();
         assert!(page.contains("1 overdue hit") && page.contains("Overdue by 10 min"), "{page}");
     }
 }

@@ -16,6 +16,7 @@ mod search;
 use alert_cluster_config::identity::roles::{AUDITOR, BUREAU, OPERATOR, PARTNER, POLICY, SEARCH, SEARCH_OPEN};
 use maud::html;
 
+pub use self::hits::Opened;
 use super::{
     Console,
     form::Form,
@@ -46,10 +47,10 @@ static SECTIONS: [Section; 9] = [
     Section { path: "receipt", name: "Check a receipt", roles: &[AUDITOR] },
 ];
 
-/// The entries for the caller's role, or all if the role is not known.
+/// The entries for the caller's role. There are none while the role is not known.
 pub fn menu(console: &Console<'_>) -> impl Iterator<Item = &'static Section> {
     let role = console.caller().map(|caller| caller.role.as_str());
-    SECTIONS.iter().filter(move |section| role.is_none_or(|role| section.roles.contains(&role)))
+    SECTIONS.iter().filter(move |section| role.is_some_and(|role| section.roles.contains(&role)))
 }
 
 pub async fn get(console: &Console<'_>, path: &str) -> Option<Page> {
@@ -69,7 +70,7 @@ pub async fn get(console: &Console<'_>, path: &str) -> Option<Page> {
         "who-saw" => audit::Kind::WhoSaw.page(console, &blank, html! {}),
         "requests" => audit::Kind::Requests.page(console, &blank, html! {}),
         "receipt" => audit::Kind::Receipt.page(console, &blank, html! {}),
-        "all" => all(),
+        "all" => all(console),
         _ => return None,
     })
 }
@@ -97,8 +98,17 @@ pub async fn post(console: &Console<'_>, path: &str, form: Form) -> Option<Page>
 }
 
 /// Identity rules on the nodes can give a certificate another role than its subject names, so no page is locked here.
-fn all() -> Page {
+fn all(console: &Console<'_>) -> Page {
     let body = html! {
+        @match console.caller() {
+            None => (panel::panel(Tone::Failed, "No node responds", html! {
+                p { "Your role is not known yet. Reload this page to try again." }
+            })),
+            Some(caller) if menu(console).next().is_none() => p {
+                "The console has no page for the role " (caller.role) ". Use " code { "alertctl" } " instead."
+            },
+            Some(_) => {}
+        }
         p { "The store decides what your certificate may see." }
         ul { @for section in &SECTIONS {
             li { a href=(section.path) { (section.name) } " – " (section.roles.join(", ")) }
@@ -107,8 +117,8 @@ fn all() -> Page {
     Page { title: "All pages", section: "", body }
 }
 
-pub fn not_found() -> Page {
-    Page { title: "Page not found", ..all() }
+pub fn not_found(console: &Console<'_>) -> Page {
+    Page { title: "Page not found", ..all(console) }
 }
 
 /// The response to a form that could not be read.

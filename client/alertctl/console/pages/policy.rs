@@ -4,7 +4,7 @@ use std::time::SystemTime;
 
 use alert_client::{
     Gap, pb, present,
-    state::{Freshness, Standing, agreement_warning},
+    state::{Freshness, Standing},
 };
 use futures::{StreamExt, stream};
 use maud::{Markup, html};
@@ -52,7 +52,7 @@ pub async fn agreements(console: &Console<'_>) -> Page {
                     Ok(quota) => html! { p { (crate::command::agreement::cluster_quota(&quota)) } },
                     Err(error) => panel::failure("The quota for the whole cluster could not be fetched", error),
                 };
-                agreement(listed, html! { (quota) (hits) (feed) })
+                agreement(listed, &client.agreement_warnings(listed).await, html! { (quota) (hits) (feed) })
             });
             let cards: Vec<_> = cards.buffered(CALLS_IN_FLIGHT).collect().await;
             html! {
@@ -65,8 +65,7 @@ pub async fn agreements(console: &Console<'_>) -> Page {
     Page { title: "Agreements", section: "agreements", body }
 }
 
-fn agreement(agreement: &pb::Agreement, progress: Markup) -> Markup {
-    let warning = agreement_warning(agreement, SystemTime::now());
+fn agreement(agreement: &pb::Agreement, warnings: &[String], progress: Markup) -> Markup {
     let (tone, state) = match Standing::of(agreement, SystemTime::now()) {
         Standing::Suspended => (Tone::Caution, "Suspended"),
         Standing::Ended if agreement.purge_proof.is_none() => (Tone::Caution, "Ended, purge not proved"),
@@ -74,7 +73,7 @@ fn agreement(agreement: &pb::Agreement, progress: Markup) -> Markup {
         Standing::Unknown => (Tone::Caution, "State not known"),
         Standing::NotYetInForce => (Tone::Found, "Not yet in force"),
         Standing::Lapsed => (Tone::Caution, "Lapsed"),
-        Standing::InForce if warning.is_some() => (Tone::Caution, "In force, but lapses soon"),
+        Standing::InForce if !warnings.is_empty() => (Tone::Caution, "In force, with a warning"),
         Standing::InForce => (Tone::Clear, "In force"),
     };
     let values = |codes: &[pb::Code]| Vec::from_iter(codes.iter().map(|code| code.value.replace('-', " "))).join(", ");
@@ -86,7 +85,7 @@ fn agreement(agreement: &pb::Agreement, progress: Markup) -> Markup {
     html! {
         article.candidate {
             h2 { (present::one_line(&agreement.id)) " " (tag(tone, state)) }
-            @if warning.is_some() { (panel::list(warning)) }
+            @if !warnings.is_empty() { (panel::list(warnings)) }
             (facts([
                 ("Partner", present::country(&agreement.partner.clone().unwrap_or_default())),
                 ("Authorities", or(values(&agreement.authorities), "All")),
@@ -197,18 +196,16 @@ fn source_ages(response: &pb::ListSourcesResponse, gaps: &[Gap]) -> Markup {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use super::*;
 
     #[test]
     fn nothing_is_green_that_needs_attention() {
-        let valid_until = Some((SystemTime::now() + Duration::from_secs(36 * 3600)).into());
-        let lapsing = pb::Agreement { state: pb::AgreementState::Active.into(), valid_until, ..Default::default() };
+        let active = pb::Agreement { state: pb::AgreementState::Active.into(), ..Default::default() };
+        let lapsing = agreement(&active, &["renew or end it".into()], html! {});
         let last_sync = Some(pb::SourceSync { entries: 31, rejected: 1, ..Default::default() });
         let sources = vec![pb::SourceRecord { last_sync, ..Default::default() }];
         let sources = source_ages(&pb::ListSourcesResponse { sources, ..Default::default() }, &[]);
-        for (page, expected) in [(agreement(&lapsing, html! {}), "renew or end it"), (sources, "1 incomplete source")] {
+        for (page, expected) in [(lapsing, "renew or end it"), (sources, "1 incomplete source")] {
             assert!(page.0.contains(expected) && !page.0.contains(Tone::Clear.class()), "{}", page.0);
         }
     }

@@ -7,11 +7,9 @@ use maud::{Markup, html};
 use super::{candidates, hit_report};
 use crate::console::{
     Console,
-    form::Form,
+    form::{CONTEXT_FIELDS, Form},
     html::{
-        Page, code, facts,
-        fields::post,
-        is_action, is_warning,
+        Page, code, facts, is_action, is_warning,
         panel::{
             Tone, panel, {self},
         },
@@ -20,7 +18,7 @@ use crate::console::{
 };
 
 /// Formats that cannot hold scripts.
-const PHOTO_TYPES: [&str; 3] = ["image/jpeg", "image/png", "image/webp"];
+const PHOTO_TYPES: [&str; 4] = ["image/gif", "image/jpeg", "image/png", "image/webp"];
 
 pub async fn show(console: &Console<'_>, mut form: Form) -> Page {
     let (client, gaps) = &console.app.client.with_gaps();
@@ -53,7 +51,7 @@ pub async fn show(console: &Console<'_>, mut form: Form) -> Page {
 async fn record(console: &Console<'_>, form: &mut Form, response: &pb::GetResponse) -> Markup {
     let record = response.record.clone().unwrap_or_default();
     let (alert, info) = (record.alert.clone().unwrap_or_default(), record.info.clone().unwrap_or_default());
-    let has_changed = form.get("version") != info.version.to_string();
+    let has_changed = form.given("version").is_some_and(|seen| seen != info.version.to_string());
     let is_active = info.state() == pb::AlertState::Active;
     if is_active {
         form.set("version", info.version.to_string());
@@ -61,15 +59,19 @@ async fn record(console: &Console<'_>, form: &mut Form, response: &pb::GetRespon
     let sheet = present::record_sheet(&record);
     let urgent = [is_warning, is_action].into_iter().flat_map(|is| sheet.rows.iter().filter(move |row| is(row)));
     let attachments = alert.attachments.iter().flat_map(|section| &section.attachments);
-    let photos: Vec<_> = attachments.filter(|it| PHOTO_TYPES.contains(&it.media_type.as_str())).collect();
+    let (photos, others): (Vec<_>, Vec<_>) = attachments.partition(|it| PHOTO_TYPES.contains(&it.media_type.as_str()));
     let photo = match photos.iter().find(|photo| photo.content_hash == form.get("photo")) {
         Some(wanted) => photo(console, form, wanted).await,
         None => html! {},
     };
     let photo_buttons = html! {
-        (candidates::candidate_fields(form))
+        // Enter in the report presses the form's first button.
+        button form=(hit_report::FORM_ID) hidden {}
         @for (number, photo) in (1..).zip(&photos) {
-            button.secondary name="photo" value=(photo.content_hash) { "Show image " (number) } " "
+            button.secondary form=(hit_report::FORM_ID) formaction="record" name="photo" value=(photo.content_hash) {
+                "Show image " (number)
+            }
+            " "
         }
     };
     html! {
@@ -83,19 +85,33 @@ async fn record(console: &Console<'_>, form: &mut Form, response: &pb::GetRespon
             p.note { (sheet.heading) }
             (rows(urgent))
             (photo)
-            @if !photos.is_empty() { (post("record", photo_buttons)) }
+            @if !photos.is_empty() { p { (photo_buttons) } }
+            @for other in others {
+                p.note {
+                    "An attachment of the type " (present::one_line(&other.media_type)) " cannot be shown here. Fetch it with "
+                    code { "alertctl attachment get" } "."
+                }
+            }
             p { a href="#report" { "Report a hit" } }
         }
         h2 { "Full record" }
         (rows(&sheet.rows))
-        (facts(response.links.iter().map(|link| ("Linked alert", linked(link, &info.id)))))
+        @for link in &response.links { (linked(form, link, &info.id)) }
         (provenance(&response.answer))
     }
 }
 
-fn linked(link: &pb::Link, own_id: &str) -> String {
+/// Its subject is not named, because each fetch is a disclosure.
+fn linked(form: &Form, link: &pb::Link, own_id: &str) -> Markup {
     let other = if link.alert_a == own_id { &link.alert_b } else { &link.alert_a };
-    format!("{other} {}", code(&link.kind))
+    html! {
+        form method="post" action="record" target="_blank" {
+            (facts([("Linked alert", format!("{} {}", code(&link.kind), link.note))]))
+            (form.hidden(&CONTEXT_FIELDS))
+            (form.hidden(&["search-id"]))
+            button.secondary name="alert" value=(other) { "Open the linked alert (new tab)" }
+        }
+    }
 }
 
 /// Fetched only on request, because each fetch is a disclosure. It is part of the page, so it has no URL.

@@ -15,7 +15,7 @@ use super::candidates::{
     Origin, {self},
 };
 use crate::{
-    command::screen::{born, details, documents, position},
+    command::screen::{born, columns, details, documents, position},
     console::{
         Console,
         form::Form,
@@ -66,7 +66,9 @@ pub fn page(console: &Console<'_>, form: &Form, results: Markup) -> Page {
         form method="post" action="screen" enctype="multipart/form-data" autocomplete="off" spellcheck="false" {
             (form.field("files", "Passenger or crew list", &hint, files))
             (form.select("encoding", "Encoding of the list (--encoding)", "UTF-8, or as the file states", &encodings))
-            (form.field("layout", "Layout file (optional)", "Describes a form that is not recognised.", layout))
+            (form.field("layout", "Layout file (--layout)", "Describes a form that is not recognised.", layout))
+            (form.textarea("columns", "Columns to rename (--column)", "One on each line, such as PPT No=Passport number"))
+            (form.textarea("ignored", "Columns to ignore (--ignore-column)", "One header on each line"))
             (form.checkbox("namesakes", "Also show likely namesakes"))
             (form.context_fields(console))
             button #screen { "Screen the list" }
@@ -80,7 +82,12 @@ pub async fn submit(console: &Console<'_>, mut form: Form) -> Page {
     if files.is_empty() {
         form.errors.push(("files", "Choose a file".to_owned()));
     }
-    let reader = screening::reader().with_encoding(form.parse("encoding", "Encoding", str::parse));
+    let [renamed, ignored] = ["columns", "ignored"].map(|name| {
+        Vec::from_iter(form.get(name).lines().map(|line| line.trim().to_owned()).filter(|line| !line.is_empty()))
+    });
+    let columns = columns(&renamed, &ignored).map_err(|error| form.errors.push(("columns", error))).unwrap_or_default();
+    let reader =
+        screening::reader().with_columns(columns).with_encoding(form.parse("encoding", "Encoding", str::parse));
     if !form.errors.is_empty() {
         return page(console, &form, panel::not_searched(form.error_list()));
     }
@@ -134,7 +141,8 @@ fn results(form: &Form, search_id: &str, screening: &Screening) -> Markup {
                     Outcome::PersonsLeftOut => tag(Tone::Caution, "Likely namesakes left out"),
                     Outcome::NoHit => tag(Tone::Clear, "No hit"),
                 }) }
-                (cells([position(found), found.traveller.name(), born(found), documents(found)]))
+                (cells([position(found), Some(found.traveller.line).filter(|it| *it > 0).map(|it| it.to_string()).unwrap_or_default()]))
+                (cells([found.traveller.name(), born(found), documents(found)]))
                 (cells([found.traveller.seat.clone(), notes(found)]))
             }
         }
@@ -151,7 +159,7 @@ fn results(form: &Form, search_id: &str, screening: &Screening) -> Markup {
         }
         @if !travellers.is_empty() {
             @let caption = format!("{} read", count(travellers.len(), "traveller"));
-            (table(&caption, &["Result", "No.", "Name", "Born", "Documents", "Seat", "Notes"], rows))
+            (table(&caption, &["Result", "No.", "Line", "Name", "Born", "Documents", "Seat", "Notes"], rows))
         }
     }
 }

@@ -54,7 +54,7 @@ pub fn page(console: &Console<'_>, form: &Form, results: Markup) -> Page {
                 legend { "Person" }
                 (form.input("name", "Name", "All names, in any order or script"))
                 (form.input("born", "Date of birth", "For example 23/11/1987, or 1987"))
-                (form.select("gender", "Gender", "Any", &console.code_lists.choices("gender")))
+                (form.code(console, "gender", ["gender", "Gender", "Any"]))
                 (form.input("nationality", "Nationality", ""))
             }
             fieldset {
@@ -155,7 +155,8 @@ fn results(
     traveller: Option<&pb::Traveller>,
 ) -> Markup {
     let receipt = response.answer.as_ref().map_or("", |answer| &answer.receipt);
-    let notes = present::query_notes(&response.warnings).chain(echoes.iter().cloned()).collect::<Vec<_>>();
+    let notes = response.warnings.iter().filter(|it| it.code != alert_proto::Findings::NOT_ASKED);
+    let notes = notes.map(present::fault_in_words).chain(echoes.iter().cloned()).collect::<Vec<_>>();
     let terms = QUERY_FIELDS.iter().filter(|name| **name != "namesakes").filter_map(|name| form.given(name));
     let terms = Vec::from_iter(terms);
     let sources = html! {

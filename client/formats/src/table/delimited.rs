@@ -143,7 +143,11 @@ impl<R: Read> Checked<R> {
             let byte = match self.bytes.next().transpose()? {
                 Some(byte) => byte,
                 None if self.state == State::Quoted => {
-                    let message = format!("line {row_line}: a quote is never closed; the file is truncated or damaged");
+                    let lines = self.line - row_line + u64::from(!matches!(self.previous, b'\n' | b'\r'));
+                    let message = format!(
+                        "line {row_line}: a quote is never closed, so the file is truncated or damaged; lines that were \
+                         not read: {lines}"
+                    );
                     return Err(Error::Invalid(message).into());
                 }
                 None if length > 0 => b'\n',

@@ -2,12 +2,13 @@
 
 use alert_audit::completeness::Gap;
 use alert_core::{
-    alert::{AlertId, Partition, Role, StoredAlert, time::from_ms},
+    alert::{AlertId, Partition, Role, StoredAlert, spelling::fold, time::from_ms},
     pb,
     state::{
         audit_review::{read_accepted_gaps, read_officer_name},
         command::Command,
         family::Family,
+        read_reference,
     },
 };
 use alert_runtime::backend::record_of;
@@ -55,7 +56,8 @@ impl Operate for pb::AcceptAuditGapRequest {
 
 impl Operate for pb::DescribeAuditRequest {
     async fn operate(&self, api: &Api, call: &Call) -> ApiResult<Self::Reply> {
-        for (field, count) in [("alert_ids", self.alert_ids.len()), ("officers", self.officers.len())] {
+        let reference = ("reference", usize::from(!self.reference.is_empty()));
+        for (field, count) in [("alert_ids", self.alert_ids.len()), ("officers", self.officers.len()), reference] {
             if count > 0 && call.caller().role != Role::Auditor {
                 return Err(ApiError::new(ErrorCode::NotPermitted, "only auditors may look up alerts and officers"));
             } else if count > DESCRIBED_MAX {
@@ -73,6 +75,8 @@ impl Operate for pb::DescribeAuditRequest {
                 alerts: asked.alert_ids.iter().map(|id| describe(&worker, state, id)).collect::<ApiResult<_>>()?,
                 officer_names: asked.officers.iter().map(name).collect::<ApiResult<_>>()?,
                 accepted_gaps: read_accepted_gaps(view)?.into_iter().map(|it| it.1).collect(),
+                alerts_with_reference: with_reference(&worker, state, &asked.reference)?,
+                authority: authority_named(state, &asked.authority_name).unwrap_or_default(),
             })
         };
         let (reading, described) = api.work_on(call, Class::Batch, reading, work).await?;
@@ -80,12 +84,39 @@ impl Operate for pb::DescribeAuditRequest {
     }
 }
 
-fn describe(api: &Api, reading: &Reading, id: &str) -> ApiResult<pb::DescribedAlert> {
-    let Ok(id) = id.parse::<AlertId>() else { return Ok(Default::default()) };
-    let Some(bytes) = reading.handle.view.get(Family::Alerts, id.as_bytes())? else { return Ok(Default::default()) };
+fn authority_named(reading: &Reading, name: &str) -> Option<String> {
+    let mut entries = reading.rules.list("authority")?.entries();
+    let found = entries.find(|(_, entry)| entry.label("en").is_some_and(|label| fold(label) == fold(name)));
+    found.map(|(value, _)| value.to_string())
+}
+
+/// The stored alert, and whether an auditor may know its reference.
+fn stored(api: &Api, reading: &Reading, id: AlertId) -> ApiResult<Option<(StoredAlert, bool)>> {
+    let Some(bytes) = reading.handle.view.get(Family::Alerts, id.as_bytes())? else { return Ok(None) };
     let stored = StoredAlert::decode(&bytes).map_err(ApiError::internal)?;
     let label = api.labels(reading).get(stored.header.label)?;
-    let is_open = label.partition == Partition::Open && label.handling.is_empty() && !label.blocked;
+    Ok(Some((stored, label.partition == Partition::Open && label.handling.is_empty() && !label.blocked)))
+}
+
+fn with_reference(api: &Api, reading: &Reading, text: &str) -> ApiResult<Vec<String>> {
+    let mut ids = Vec::new();
+    for origin in api.origins(reading)?.iter().filter(|_| !text.is_empty()) {
+        let after_system = text.split_once(' ').filter(|(system, _)| system.eq_ignore_ascii_case(&origin.system));
+        for reference in after_system.map(|(_, reference)| reference).into_iter().chain([text]) {
+            if let Some((id, _)) = read_reference(&*reading.handle.view, origin, reference)?
+                && stored(api, reading, id)?.is_some_and(|(_, is_open)| is_open)
+                && !ids.contains(&id.to_string())
+            {
+                ids.push(id.to_string());
+            }
+        }
+    }
+    Ok(ids)
+}
+
+fn describe(api: &Api, reading: &Reading, id: &str) -> ApiResult<pb::DescribedAlert> {
+    let Ok(id) = id.parse::<AlertId>() else { return Ok(Default::default()) };
+    let Some((stored, is_open)) = stored(api, reading, id)? else { return Ok(Default::default()) };
     let alert = pb::Alert::decode(&stored.alert[..]).map_err(ApiError::internal)?;
     let source = alert.core.and_then(|core| core.source).filter(|it| is_open && !it.reference.is_empty());
     Ok(pb::DescribedAlert {

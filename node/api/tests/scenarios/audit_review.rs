@@ -82,3 +82,22 @@ async fn a_follower_stores_the_readable_name_of_a_verified_officer() {
     let names = async || call(&leader, auditor(), request.clone()).await.unwrap().officer_names;
     exchange::until("the name", async || names().await == ["Ann Example", ""]).await;
 }
+
+#[tokio::test]
+async fn a_reference_finds_an_alert_also_after_its_end_but_never_a_covert_one() {
+    let world = current();
+    for (number, category, is_found) in [(1, "arrest", true), (2, "discreet-check", false)] {
+        let id = world.create(number, category);
+        let record = call(&world, nca(), pb::GetRequest::new(&id)).await.unwrap().record.unwrap();
+        let bare = record.reference().unwrap().to_owned();
+        let find = async |who, reference: &str| {
+            let request = pb::DescribeAuditRequest { reference: reference.into(), ..Default::default() };
+            call(&world, who, request).await.map(|it| it.alerts_with_reference)
+        };
+        let expected = Vec::from_iter(is_found.then(|| id.clone()));
+        assert_eq!(find(auditor(), &format!("uk {bare}")).await.unwrap(), expected);
+        world.cancel(&id);
+        assert_eq!(find(auditor(), &bare).await.unwrap(), expected);
+        assert_eq!(find(caller(Role::Policy, "nca"), &bare).await.unwrap_err(), "NOT_PERMITTED");
+    }
+}

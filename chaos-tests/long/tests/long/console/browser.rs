@@ -35,6 +35,15 @@ pub struct Browser {
 impl Browser {
     /// `None`, and a NOT RUN line for `test`, if Chromium is not installed.
     pub fn start(test: &str) -> Option<Self> {
+        Self::with_hosts(test, "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")
+    }
+
+    /// The same on another computer, where the address `forwarded` leads into the tunnel at `tunnel`.
+    pub fn behind_tunnel(test: &str, forwarded: &str, tunnel: &str) -> Option<Self> {
+        Self::with_hosts(test, &format!("MAP {forwarded} {tunnel}, MAP * ~NOTFOUND"))
+    }
+
+    fn with_hosts(test: &str, rules: &str) -> Option<Self> {
         if !Command::new("chromium").arg("--version").output().is_ok_and(|output| output.status.success()) {
             not_run(test, "chromium is not installed");
             return None;
@@ -46,7 +55,7 @@ impl Browser {
         command.args(["--headless", "--remote-debugging-pipe", "--disable-gpu", "--disable-quic", "--no-first-run"]);
         command.args(["--disable-sync", "--disable-background-networking", "--disable-component-update"]);
         command.args(["--disable-dev-shm-usage", "--hide-scrollbars", "--no-proxy-server"]);
-        command.arg("--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1");
+        command.arg(format!("--host-resolver-rules={rules}"));
         // Chromium refuses to start its sandbox as root.
         command.args((fs::metadata("/proc/self").unwrap().uid() == 0).then_some("--no-sandbox"));
         command.arg(format!("--user-data-dir={}", profile.path().display()));

@@ -1,8 +1,10 @@
 //! `alertctl console` against real nodes, in headless Chromium.
 
-mod browser;
+mod auditor;
+pub mod browser;
+mod failures;
 mod guards;
-mod officer;
+pub mod officer;
 mod operator;
 
 use std::{

@@ -28,7 +28,7 @@ async fn create(client: &AlertClient, alert: pb::Alert, reference: &str) -> Stri
 }
 
 /// The wanted person, with a photo. Returns the alert's id.
-async fn create_wanted(client: &AlertClient) -> String {
+pub async fn create_wanted(client: &AlertClient) -> String {
     let content = data_encoding::BASE64.decode(PIXEL.as_bytes()).unwrap();
     let reference = pb::AttachmentReference {
         content_hash: blake3::hash(&content).to_string(),
@@ -45,14 +45,14 @@ async fn create_wanted(client: &AlertClient) -> String {
     alert_id
 }
 
-fn search(browser: &mut Browser, values: &[(&str, &str)]) {
+pub fn search(browser: &mut Browser, values: &[(&str, &str)]) {
     browser.click("nav a[href=search]");
     browser.fill(values);
     browser.click("#search");
 }
 
 /// The heading, colour, border and icon of the first panel.
-fn verdict(browser: &mut Browser) -> Vec<serde_json::Value> {
+pub fn verdict(browser: &mut Browser) -> Vec<serde_json::Value> {
     let looks = "{ const panel = [...document.querySelectorAll('.panel')].find((it) => it.checkVisibility());
         const style = getComputedStyle(panel);
         [panel.querySelector('h2').textContent, style.borderColor, style.borderStyle,
@@ -85,6 +85,7 @@ async fn a_search_leads_to_one_hit_that_the_bureau_and_the_auditor_see() {
     browser.shows(&["Full record", "507741268"]);
     assert_eq!(browser.eval("document.title"), "Alert record – Alert store");
     browser.inspect("record");
+    browser.fill(&[("circumstances", "At the gate.\nAlone.")]);
     browser.tab_to("button[name=photo]");
     browser.enter();
     browser.wait("document.querySelector('.photo').naturalWidth === 1");
@@ -99,7 +100,7 @@ async fn a_search_leads_to_one_hit_that_the_bureau_and_the_auditor_see() {
     browser.tab_to("#place");
     browser.type_text("Dover, lane 4");
     browser.enter();
-    browser.shows(&["Hit reported", "Dover, lane 4"]);
+    browser.shows(&["Hit reported", "Dover, lane 4", "At the gate.\nAlone."]);
     browser.inspect("reported");
 
     // A reload sends the form again. So does a double click, but before the first response.
@@ -114,8 +115,14 @@ async fn a_search_leads_to_one_hit_that_the_bureau_and_the_auditor_see() {
            Promise.all([1, 2, 3, 4].map(() => fetch('report', { method: 'POST', body }))) }",
     );
     assert_eq!(hits().await.len(), 2, "one more hit for the other outcome");
-    browser.click("#back");
-    browser.shows(&["1 candidate"]);
+    for _ in 0..2 {
+        browser.click("#back");
+        browser.shows(&["1 candidate"]);
+        browser.click(".candidate button");
+        browser.fill(&[("outcome", "confirmed"), ("place", "Dover")]);
+        browser.click("#send");
+        browser.shows(&["Already reported"]);
+    }
 
     // The bureau sees a new hit arrive and answers the first one, and the officer reads the answer.
     let console = Console::start(&desk, "bureau");
@@ -134,14 +141,16 @@ async fn a_search_leads_to_one_hit_that_the_bureau_and_the_auditor_see() {
     let console = Console::start(&desk, "search");
     browser.open(&console.url);
     browser.click("nav a[href=hits]");
-    browser.shows(&["1 unanswered hit", "Answered hits"]);
+    browser.shows(&["1 unanswered hit", "Answered hits", "Answer not opened here"]);
     browser.inspect("hits");
     browser.click(&button);
     browser.shows(&["Hold her. The warrant follows."]);
+    browser.click("nav a[href=hits]");
+    assert!(!browser.text().contains("Answer not opened here"));
 
     let console = Console::start(&desk, "auditor");
     browser.open(&console.url);
-    browser.fill(&[("alert", &alert_id)]);
+    browser.fill(&[("alert", "wanted")]);
     browser.click("#find");
     browser.shows(&["search-desk", "CASE-17", "candidate, version 1", "record, version 1", "attachment, version 1"]);
     assert!(!browser.text().contains("incomplete"));
@@ -156,10 +165,14 @@ async fn a_search_leads_to_one_hit_that_the_bureau_and_the_auditor_see() {
     browser.click("a[href$=requests]");
     browser.fill(&[("by", text("/context/officerRef"))]);
     browser.click("#find");
-    browser.shows(&["requests found", text("/receipt"), &alert_id]);
+    browser.shows(&["requests found", text("/receipt"), "UK wanted"]);
     browser.inspect("requests");
     browser.click("a[href$=receipt]");
-    for (receipt, verdict) in [("node1-1-00000000", "No record has"), (text("/receipt"), "matches its record")] {
+    for (receipt, verdict) in [
+        ("node1-1-00000000", "No record has"),
+        ("altered", "This receipt is not valid"),
+        (text("/receipt"), "matches its record"),
+    ] {
         browser.fill(&[("receipt", receipt)]);
         browser.click("#find");
         browser.shows(&[verdict]);
@@ -334,7 +347,7 @@ async fn travellers_have_their_own_hits_and_only_a_button_marks_a_notice_as_read
     browser.inspect("hits-with-notice");
 
     // A report from a page that was opened before the end.
-    let body = format!("new URLSearchParams({} + '&outcome=not-the-subject')", forms[0]);
+    let body = format!("new URLSearchParams({} + '&outcome=confirmed&place=Dover')", forms[0]);
     let page = browser.eval(&format!("fetch('report', {{ method: 'POST', body: {body} }}).then((it) => it.text())"));
     let [notice, reported] = [ended, "Hit reported"].map(|text| page.as_str().unwrap().find(text));
     assert!(notice.is_some() && notice < reported, "{page}");

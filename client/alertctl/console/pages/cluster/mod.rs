@@ -35,7 +35,7 @@ const LAG_WARNING_ENTRIES: u64 = 10_000;
 
 pub async fn page(console: &Console<'_>) -> Page {
     let content = match console.monitor.sample(&console.app.client).await {
-        Err(failure) => live_panel(Tone::Failed, "The cluster could not be reached", cause(&failure)),
+        Err(failure) => live_panel(Tone::Failed, "The cluster could not be reached", cause(&failure.into())),
         Ok(sample) => match sample.nodes.iter().find_map(|node| node.status.as_ref().err()) {
             Some(error) if error.code == codes::NOT_PERMITTED && sample.statuses().next().is_none() => {
                 // Without the script, because each refused call is audited.
