@@ -6,7 +6,7 @@ use alert_client::{AlertClient, Error, pb, state::HitNotice};
 
 /// The hits that wait for either side, most urgent first.
 pub async fn waiting(client: &AlertClient, limit: usize) -> Result<pb::Inbox, Error> {
-    client.inbox(pb::GetInboxRequest { limit: limit as u32, ..Default::default() }).await
+    client.named_inbox(pb::GetInboxRequest { limit: limit as u32, ..Default::default() }).await
 }
 
 /// Appends an entry for each of `hits` that `entries` lacks, in their order.

@@ -27,8 +27,11 @@ use crate::{
 
 /// A client of the alert store. Cheap to clone; all clones share connections, topology, request ids and session.
 ///
+/// A service needs only the calls that [`typed`](crate::typed) lists. The [crate](crate#other-calls-by-role) groups the
+/// others by role.
+///
 /// ```no_run
-/// use alert_client::{AlertClient, ClientTlsSection, pb};
+/// use alert_client::{AlertClient, ClientTlsSection, typed::Query};
 ///
 /// # async fn example() -> Result<(), alert_client::Error> {
 /// let client = AlertClient::builder()
@@ -43,13 +46,7 @@ use crate::{
 ///     .officer_ref("officer-4711")
 ///     .purpose("border-control")
 ///     .build()?;
-/// let answer = client
-///     .search(pb::SearchRequest {
-///         query: Some(pb::Query { any_number: "AB 123 456".into(), ..Default::default() }),
-///         ..Default::default()
-///     })
-///     .await?;
-/// print!("{}", alert_client::present::search(&answer));
+/// print!("{}", client.check(Query::any_number("AB 123 456")).await?);
 /// # Ok(())
 /// # }
 /// ```

@@ -121,10 +121,13 @@ codes! {
     REQUEST,
     /// A stream with pending work made no progress for too long.
     STALLED,
+    /// An earlier attempt of a repeated write was applied, but a later write has followed it.
+    SUPERSEDED,
 }
 
 /// The codes that only the client produces.
-pub const OWN: [&str; 8] = [CONNECTION, CERTIFICATE, STATUS, OTHER_CLUSTER, CONFIGURATION, PROTOCOL, REQUEST, STALLED];
+pub const OWN: [&str; 9] =
+    [CONNECTION, CERTIFICATE, STATUS, OTHER_CLUSTER, CONFIGURATION, PROTOCOL, REQUEST, STALLED, SUPERSEDED];
 
 #[cfg(test)]
 mod tests {

@@ -10,6 +10,8 @@ use crate::{Error, codes};
 pub enum ErrorKind {
     /// The write may have been applied. [Repeat it](crate::typed#repeat-a-write).
     OutcomeUnknown,
+    /// An earlier attempt of this write was applied, but a later write has followed it. Read the current state.
+    Superseded,
     /// Nothing was done, or the store cannot tell whether a record exists. Try again later.
     Unavailable,
     /// Wait for [`retry_after`](crate::ErrorInfo::retry_after).
@@ -35,6 +37,7 @@ impl Error {
     pub fn kind(&self) -> ErrorKind {
         match (self.code.as_str(), self.grpc) {
             _ if self.maybe_applied => ErrorKind::OutcomeUnknown,
+            (codes::SUPERSEDED, _) => ErrorKind::Superseded,
             (codes::QUOTA_EXCEEDED, _) => ErrorKind::QuotaExceeded,
             _ if self.is_unavailable() || self.has_gaps() => ErrorKind::Unavailable,
             (codes::TOKEN_INVALID | codes::TOKEN_EPOCH | codes::TOKEN_FROM_FUTURE, _) => ErrorKind::CursorInvalid,

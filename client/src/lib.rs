@@ -6,8 +6,10 @@
 //! use alert_client::{AlertClient, ClientConfig, Config, typed::*};
 //!
 //! # async fn example() -> Result<(), Box<dyn std::error::Error>> {
-//! let client = AlertClient::builder().config(&ClientConfig::load("client.toml".as_ref())?).build()?;
-//! let result = client.check(Query::person("Anna Eriksson").born("1974-08-12".parse()?)).await?;
+//! let config = ClientConfig::load("client.toml".as_ref())?;
+//! let client = AlertClient::builder().config(&config).build()?;
+//! let query = Query::person("Anna Eriksson").born("1974-08-12".parse()?);
+//! let result = client.check(query).await?;
 //! if result.verdict() != Verdict::Clear {
 //!     print!("Refer search {} to an officer.\n{result}", result.id());
 //! }
@@ -25,7 +27,7 @@
 //!
 //! # Other calls, by role
 //!
-//! These methods of [`AlertClient`] take and return the messages in [`pb`].
+//! These are the main other methods of [`AlertClient`]. They take and return the messages in [`pb`].
 //!
 //! | Role | Job | Calls |
 //! |---|---|---|

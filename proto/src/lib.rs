@@ -23,7 +23,7 @@ pub mod values;
 mod verdict;
 
 pub use codec::{Parts, decode};
-pub use constructors::InvalidDate;
+pub use constructors::{InvalidDate, QueriesOverlap};
 pub use findings::Findings;
 pub use gap::Gap;
 pub use grade::Grade;

@@ -23,7 +23,7 @@ pub(crate) use self::{
     context::{await_own_writes, fill_context, fill_read, takes_old},
     erased::{AnyAnswer, AnyCall, answer_of},
     keys::outcome,
-    repetition::{About, Basis, UnsettledWrites, hash},
+    repetition::{Basis, UnsettledWrites, hash},
     request_ids::RequestIds,
     run::{Budgets, Manner, backoff, find_cluster, run},
     unary::unary,

@@ -146,16 +146,9 @@ fn holder_of(token: &str) -> Option<String> {
     Some(format!("{} {}", claims.get("iss")?, claims.get("sub")?))
 }
 
-/// What a write is about, apart from its content.
-pub(crate) struct About {
-    /// See [`Key::subject`].
-    pub subject: u64,
-    pub basis: Option<Basis>,
-}
-
 impl AlertClient {
-    /// Fills in the context of `request`, which has none yet or its sender's.
-    fn key_of<C: Call + Message>(&self, request: &mut C, subject: u64) -> Key {
+    /// Fills in the context of `request`. No other write corrects one with this key.
+    fn key_of<C: Call + Message>(&self, request: &mut C) -> Key {
         let context = request.context_mut().expect("every write has a context");
         super::fill_context(context, self.defaults(), self.routing().random());
         let mut content = request.clone();
@@ -163,7 +156,8 @@ impl AlertClient {
             (context.search_id, context.request_id) = (String::new(), None);
         }
         let officer = self.headers().officer_token.map(|current| current()).map(|it| holder_of(&it).unwrap_or(it));
-        Key { subject, query: Some(0), outcome: 0, content: hash((C::METHOD, content.encode_to_vec(), officer)) }
+        let content = hash((C::METHOD, content.encode_to_vec(), officer));
+        Key { subject: content, query: Some(0), outcome: 0, content }
     }
 
     fn new_write(&self, key: Key, basis: Option<Basis>) -> Write {
@@ -172,8 +166,8 @@ impl AlertClient {
     }
 
     /// True if `request` would repeat a write whose outcome is unknown.
-    pub(crate) fn would_repeat<C: Call + Message>(&self, request: &C, subject: u64) -> bool {
-        let key = self.key_of(&mut request.clone(), subject);
+    pub(crate) fn would_repeat<C: Call + Message>(&self, request: &C) -> bool {
+        let key = self.key_of(&mut request.clone());
         let all = self.unsettled_writes().0.lock();
         all.iter().any(|it| it.key == key && it.dropped_at.is_some() && it.first_sent.elapsed() < KEPT_FOR)
     }
@@ -194,10 +188,10 @@ impl AlertClient {
     pub(crate) async fn write_once<C: Call + Message, F: Future<Output = Result<C::Answer, Error>>>(
         &self,
         mut request: C,
-        About { subject, basis }: About,
+        basis: Option<Basis>,
         confirm: impl FnOnce(C::Answer) -> F,
     ) -> Result<C::Answer, Error> {
-        let key = self.key_of(&mut request, subject);
+        let key = self.key_of(&mut request);
         let in_flight = self.unsettled_writes().begin(self.new_write(key, basis));
         let result = match self.send(request, &in_flight).await {
             Ok(answer) if in_flight.kind == Kind::Repetition => confirm(answer).await,
@@ -220,8 +214,8 @@ impl AlertClient {
         let Some(pb::Hit { search_id, alert_id, outcome, .. }) = request.hit.clone() else {
             return self.call(request).await;
         };
-        let key = self.key_of(&mut request, hash((&search_id, alert_id)));
-        let key = Key { query: query_key.map(hash), outcome: hash(outcome.map(|it| it.value)), ..key };
+        let (subject, outcome) = (hash((&search_id, alert_id)), hash(outcome.map(|it| it.value)));
+        let key = Key { subject, query: query_key.map(hash), outcome, ..self.key_of(&mut request) };
         let (writes, write) = (self.unsettled_writes(), self.new_write(key, None));
         if request.context.as_ref().is_some_and(|it| it.request_id.is_some()) {
             return self.call(request).await.inspect(|_| writes.note_stored(&write));

@@ -17,7 +17,7 @@ calls! {
     write end_agreement(EndAgreementRequest) -> AgreementResponse;
     /// Counts the hits, actions and late changes under an agreement.
     scan agreement_report(AgreementReportRequest) -> AgreementReport;
-    /// Counts a partner's requests in one node's audit log; select the node with [`at_node`](Self::at_node).
+    /// Counts a partner's requests in one node's audit log; select the node with [`at_node`](crate::AlertClient::at_node).
     ask agreement_usage(AgreementUsageRequest) -> AgreementUsage;
     /// Sets an agreement's daily quota for the whole cluster.
     write put_cluster_quota(PutClusterQuotaRequest) -> ClusterQuotaResponse;

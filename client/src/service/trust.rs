@@ -24,6 +24,6 @@ calls! {
     read preview_officer_policy(PreviewOfficerPolicyRequest) -> OfficerPolicyChange;
     /// Replaces or removes that policy.
     write put_officer_policy(PutOfficerPolicyRequest) -> OfficerPolicyChange;
-    /// Lists everything that expires, as one node knows it; select the node with [`at_node`](Self::at_node).
+    /// Lists everything that expires, as one node knows it; select the node with [`at_node`](crate::AlertClient::at_node).
     ask expiries(ListExpiriesRequest) -> Expiries;
 }

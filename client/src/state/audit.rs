@@ -15,10 +15,53 @@ pub struct AuditSummary {
     pub queries: Option<(usize, usize)>,
     /// The alerts that it created.
     pub added: usize,
-    /// The other alerts that it wrote.
+    /// The alerts that it updated.
     pub changed: usize,
+    /// The alerts that it cancelled.
+    pub cancelled: usize,
     /// The sync that it completed, such as "a sync of UK: 31 entries, 1 rejected".
     pub sync: Option<String>,
+    /// The source of the sync whose last step it is. That sync need not be complete.
+    pub ended_sync_of: Option<String>,
+}
+
+/// The writes of several audit records.
+#[derive(Debug, Clone, Default)]
+pub struct AuditTotals {
+    /// Only its counts are set.
+    written: AuditSummary,
+    syncs: Vec<String>,
+    /// The sources of the completed syncs that have yet to end.
+    completed: Vec<String>,
+}
+
+impl AuditTotals {
+    /// Adds the next record, in the order of time.
+    pub fn add(&mut self, record: &pb::AuditRecord) {
+        let is_sync = record.operation.starts_with("put-source");
+        if !is_sync && record.disclosed.iter().all(|it| it.what != "change") {
+            return;
+        }
+        let (summary, at) = (AuditSummary::of(record, "", |_| false), record.at.as_ref().map(present::time));
+        self.written.added += summary.added;
+        self.written.changed += summary.changed;
+        self.written.cancelled += summary.cancelled;
+        let at = at.unwrap_or_default();
+        if let Some(sync) = summary.sync {
+            self.syncs.push(format!("{at}: completed {sync}"));
+            self.completed.extend(json::asked(record).and_then(|it| Some(it["source"].as_str()?.to_owned())));
+        } else if let Some(source) = summary.ended_sync_of
+            && self.completed.extract_if(.., |it| *it == source).count() == 0
+        {
+            self.syncs.push(format!("{at}: ended a sync of {source} that was partial, or did not complete"));
+        }
+    }
+
+    /// The counts, such as "Alerts: 30 added, 2 cancelled", and then a line for each sync. Escape them for display.
+    pub fn lines(&self) -> Vec<String> {
+        let counts = Some(self.written.counts()).filter(|it| !it.is_empty()).map(|it| format!("Alerts: {it}"));
+        counts.into_iter().chain(self.syncs.iter().cloned()).collect()
+    }
 }
 
 impl AuditSummary {
@@ -34,14 +77,25 @@ impl AuditSummary {
             let mut sought = sought.into_iter();
             queries.retain(|_| sought.next() != Some(false) || count == 0);
         }
-        in_words("", &request, alert_id, &mut summary.asked);
+        // The other lines of an import are about other alerts.
+        if alert_id.is_empty() || record.operation != "import" {
+            in_words("", &request, alert_id, &mut summary.asked);
+        }
         if record.outcome != "Ok" {
             return summary;
         }
-        let written = record.disclosed.iter().filter(|it| it.what == "change");
-        if matches!(record.operation.as_str(), "import" | "create" | "update" | "cancel") {
-            summary.added = written.clone().filter(|it| it.version == 1).count();
-            summary.changed = written.count() - summary.added;
+        let is_meant = |it: &&pb::AuditDisclosure| alert_id.is_empty() || it.alert_id.eq_ignore_ascii_case(alert_id);
+        let written = record.disclosed.iter().filter(|it| it.what == "change").filter(is_meant);
+        match record.operation.as_str() {
+            "cancel" => summary.cancelled = written.count(),
+            "import" | "create" | "update" => {
+                summary.added = written.clone().filter(|it| it.version == 1).count();
+                summary.changed = written.count() - summary.added;
+            }
+            _ => {}
+        }
+        if request["step"]["hasEnded"] == true {
+            summary.ended_sync_of = request["source"].as_str().map(str::to_owned);
         }
         if record.operation.starts_with("put-source") && request["sync"].is_object() {
             let [entries, rejected] = ["entries", "rejected"].map(|it| request["sync"][it].as_str().unwrap_or("0"));
@@ -55,9 +109,12 @@ impl AuditSummary {
     pub fn counts(&self) -> String {
         let queries = self.queries.map(|(all, sought)| match sought {
             0 => format!("{all} in the list"),
-            _ => format!("{sought} sought of {all} in the list"),
+            _ if sought == all => format!("{all} in the list"),
+            _ => format!("{sought} sought of {all} in the list (a candidate may be that of any of the {all})"),
         });
-        let written = [(self.added, "added"), (self.changed, "changed")].into_iter().filter(|(count, _)| *count > 0);
+        let written = [(self.added, "added"), (self.changed, "changed"), (self.cancelled, "cancelled")]
+            .into_iter()
+            .filter(|(count, _)| *count > 0);
         let written = written.map(|(count, verb)| format!("{count} {verb}"));
         let sync = self.sync.as_ref().map(|it| format!("completed {it}"));
         Vec::from_iter(queries.into_iter().chain(written).chain(sync)).join(", ")

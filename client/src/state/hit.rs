@@ -1,6 +1,6 @@
 //! A hit's turn and notices.
 
-use std::time::SystemTime;
+use std::{collections::BTreeMap, time::SystemTime};
 
 use alert_base::spelling::fold;
 
@@ -119,6 +119,41 @@ impl HitStatus {
 
 /// # Inbox entries of fetched hits
 impl AlertClient {
+    /// Like [`inbox`](Self::inbox). An alert may be visible only for the purpose that it was found for, so this asks
+    /// again under that purpose for the caller's own hits that lack their subject.
+    ///
+    /// # Errors
+    /// The first call was rejected, or no node responded.
+    pub async fn named_inbox(&self, request: pb::GetInboxRequest) -> Result<pb::Inbox, Error> {
+        let mut inbox = self.inbox(request).await?;
+        let has_other_purpose =
+            |hit: &&pb::Hit| hit.purpose.as_ref().is_some_and(|it| it.value != self.defaults().purpose);
+        let unnamed =
+            inbox.entries.iter().filter(|it| it.owner.is_none()).flat_map(|it| &it.hit).filter(has_other_purpose);
+        let unnamed = Vec::from_iter(unnamed.cloned());
+        if unnamed.is_empty() {
+            return Ok(inbox);
+        }
+        let caller = self.who_am_i(Default::default()).await.unwrap_or_default();
+        let mut by_purpose = BTreeMap::<_, Vec<_>>::new();
+        for hit in unnamed.into_iter().filter(|hit| is_reported_by(hit, &caller)) {
+            by_purpose.entry(hit.purpose.unwrap_or_default().value).or_default().push(hit.id);
+        }
+        for (purpose, ids) in by_purpose {
+            let client = self.with_defaults(|defaults| defaults.purpose = purpose);
+            for ids in ids.chunks(IDS_PER_CALL) {
+                let request = pb::GetInboxRequest { hit_ids: ids.into(), ..Default::default() };
+                for named in client.inbox(request).await.unwrap_or_default().entries {
+                    let id = |entry: &pb::InboxEntry| entry.hit.as_ref().map(|hit| hit.id.clone());
+                    if let Some(entry) = inbox.entries.iter_mut().find(|entry| id(entry) == id(&named)) {
+                        (entry.subject, entry.category, entry.owner) = (named.subject, named.category, named.owner);
+                    }
+                }
+            }
+        }
+        Ok(inbox)
+    }
+
     /// The entry of each of `hits`, in their order.
     ///
     /// # Errors
@@ -127,7 +162,7 @@ impl AlertClient {
         let mut entries = Vec::new();
         for hits in hits.chunks(IDS_PER_CALL) {
             let hit_ids = hits.iter().map(|hit| hit.id.clone()).collect();
-            let found = self.inbox(pb::GetInboxRequest { hit_ids, ..Default::default() }).await?.entries;
+            let found = self.named_inbox(pb::GetInboxRequest { hit_ids, ..Default::default() }).await?.entries;
             let find = |id| found.iter().find(|entry| entry.hit.as_ref().is_some_and(|it| it.id == id)).cloned();
             entries.extend(hits.iter().map(|hit| find(hit.id.as_str()).unwrap_or_else(|| entry_of(hit))));
         }
@@ -139,6 +174,12 @@ impl AlertClient {
         let found = self.inbox_entries(&[hit]).await.ok().and_then(|mut entries| entries.pop());
         found.unwrap_or_else(|| pb::InboxEntry { turn: pb::HitTurn::Unspecified.into(), ..entry_of(hit) })
     }
+}
+
+/// True if the authority of `caller` has reported `hit`.
+pub fn is_reported_by(hit: &pb::Hit, caller: &pb::CallerIdentity) -> bool {
+    hit.reported_by.as_ref().is_some_and(|it| it.code == caller.country)
+        && hit.reporting_authority.as_ref().is_some_and(|it| it.value == caller.authority)
 }
 
 /// An inbox entry with as much as the hit itself says.

@@ -10,10 +10,10 @@ mod source;
 pub use alert_proto::NodeNames;
 
 #[cfg(feature = "json")]
-pub use self::audit::AuditSummary;
+pub use self::audit::{AuditSummary, AuditTotals};
 pub use self::{
     agreement::Standing,
     cluster::{ClusterVerdict, Evidence, Health},
-    hit::{DISCARDED, HitNotice, HitStatus, alert_has_ended, entry_of, is_discarded},
+    hit::{DISCARDED, HitNotice, HitStatus, alert_has_ended, entry_of, is_discarded, is_reported_by},
     source::Freshness,
 };

@@ -2,9 +2,12 @@
 
 use std::{fmt, time::SystemTime};
 
+use alert_base::spelling::fold;
+
+use super::write::superseded;
 use crate::{
     AlertClient, Error,
-    call::{About, Call, hash},
+    call::Call,
     codes, pb,
     state::{self, HitNotice, HitStatus},
 };
@@ -79,14 +82,32 @@ fn said(message: &pb::HitMessage) -> Said {
 /// After an [unknown outcome](crate::ErrorKind::OutcomeUnknown), [repeat](crate::typed#repeat-a-write) the call.
 impl AlertClient {
     /// The waiting hits on this caller's alerts, and those that its authority has reported. Poll it, because a notice
-    /// arrives nowhere else. An answered hit leaves it, so read an answer with [`conversation`](Self::conversation).
+    /// arrives nowhere else. An answered hit leaves it: see [`answered_hits`](Self::answered_hits).
     ///
     /// # Errors
     /// The caller has no hits in its role, or no node responded.
     pub async fn waiting_hits(&self) -> Result<WaitingHits, Error> {
-        let inbox = self.inbox(pb::GetInboxRequest::default()).await?;
+        let inbox = self.named_inbox(pb::GetInboxRequest::default()).await?;
         let is_incomplete = inbox.is_truncated || inbox.answer.is_some_and(|it| it.without_quorum);
         Ok(WaitingHits { hits: inbox.entries.iter().map(HitStatus::of).collect(), is_incomplete })
+    }
+
+    /// The hits that were reported after `since`, and have an answer. Read it with [`conversation`](Self::conversation).
+    ///
+    /// # Errors
+    /// As [`waiting_hits`](Self::waiting_hits).
+    pub async fn answered_hits(&self, since: SystemTime) -> Result<Vec<HitStatus>, Error> {
+        let mut request = pb::ListRecentHitsRequest { from: Some(since.into()), ..Default::default() };
+        let mut answered = Vec::new();
+        loop {
+            let page = self.recent_hits(request.clone()).await?;
+            let hits = Vec::from_iter(page.hits.iter().filter(|hit| hit.answered_at.is_some()));
+            answered.extend(self.inbox_entries(&hits).await?.iter().map(HitStatus::of));
+            if page.next_page_token.is_empty() {
+                return Ok(answered);
+            }
+            request.page_token = page.next_page_token;
+        }
     }
 
     /// Fetches one hit.
@@ -137,8 +158,12 @@ impl AlertClient {
         request: C,
         text: &str,
     ) -> Result<(), Error> {
-        let about = About { subject: hash(request.encode_to_vec()), basis: None };
-        match self.write_once(request, about, |response| std::future::ready(Ok(response))).await? {
+        let confirm = async |response: pb::HitResponse| {
+            let last = response.hit.iter().flat_map(|it| &it.conversation).rfind(|it| it.notice.is_none());
+            let is_last = text.is_empty() || last.is_none_or(|it| fold(&it.text) == fold(text));
+            if is_last || state::is_discarded(text, &response) { Ok(response) } else { Err(superseded("this message")) }
+        };
+        match self.write_once(request, None, confirm).await? {
             response if state::is_discarded(text, &response) => Err(Error::local(codes::WRONG_STATE, state::DISCARDED)),
             _ => Ok(()),
         }

@@ -8,7 +8,7 @@ use tokio::time::{Instant, sleep};
 use super::{AlertName, DeletionReason};
 use crate::{
     AlertClient, Error,
-    call::{About, Basis, Call, backoff, hash},
+    call::{Basis, Call, backoff, hash},
     codes, limits, pb,
 };
 
@@ -57,7 +57,7 @@ impl AlertClient {
     /// # Errors
     /// The alert was rejected, with [`faults`](crate::ErrorInfo::faults), or no node responded.
     pub async fn create_alert(&self, alert: pb::Alert) -> Result<Stored, Error> {
-        self.store_new(pb::CreateRequest::new(alert)).await
+        self.write(pb::CreateRequest::new(alert), None).await
     }
 
     /// Stores a new alert as a draft, which no search finds. [Submit](Self::submit_alert) it for approval.
@@ -65,7 +65,7 @@ impl AlertClient {
     /// # Errors
     /// As [`create_alert`](Self::create_alert).
     pub async fn draft_alert(&self, alert: pb::Alert) -> Result<Stored, Error> {
-        self.store_new(pb::CreateRequest { as_draft: true, ..pb::CreateRequest::new(alert) }).await
+        self.write(pb::CreateRequest { as_draft: true, ..pb::CreateRequest::new(alert) }, None).await
     }
 
     /// Reads an alert, applies `change` to it, and stores the result. If another caller changes the alert in between,
@@ -119,7 +119,7 @@ impl AlertClient {
     pub async fn approve_alert(&self, draft: &pb::AlertRecord, note: &str) -> Result<Stored, Error> {
         let (alert_id, expected_version) = (draft.id().to_owned(), draft.version());
         let request = pb::ApproveRequest { context: None, alert_id, expected_version, note: note.into() };
-        self.write(request, About { subject: hash(draft.id()), basis: None }).await
+        self.write(request, None).await
     }
 
     /// Returns a submitted draft to its author, with the reason in `note`.
@@ -129,7 +129,7 @@ impl AlertClient {
     pub async fn reject_alert(&self, draft: &pb::AlertRecord, note: &str) -> Result<Stored, Error> {
         let (alert_id, expected_version) = (draft.id().to_owned(), draft.version());
         let request = pb::RejectRequest { context: None, alert_id, expected_version, note: note.into() };
-        self.write(request, About { subject: hash(draft.id()), basis: None }).await
+        self.write(request, None).await
     }
 
     /// Puts off an alert's expiry.
@@ -157,11 +157,6 @@ impl AlertClient {
         self.write_on(alert.into(), Needs::Id, |record| Ok(Some(request(record.id())))).await
     }
 
-    async fn store_new(&self, request: pb::CreateRequest) -> Result<Stored, Error> {
-        let about = About { subject: hash(request.encode_to_vec()), basis: None };
-        self.write(request, about).await
-    }
-
     /// `request_for` returns `None` if there is nothing to write.
     async fn write_on<C: Call<Answer = pb::WriteResponse> + Message>(
         &self,
@@ -171,9 +166,10 @@ impl AlertClient {
     ) -> Result<Stored, Error> {
         let (began, limit) = (Instant::now(), self.defaults().deadline.unwrap_or(limits::WRITE_DEADLINE));
         let name = hash((&alert, C::METHOD));
+        alert.check()?;
         let is_repeated = |basis: &Basis| {
             let request = request_for(&basis.record).ok().flatten();
-            request.is_some_and(|request| self.would_repeat(&request, hash(basis.record.id())))
+            request.is_some_and(|request| self.would_repeat(&request))
         };
         let mut earlier = self.unsettled_writes().bases(name).into_iter().find(is_repeated);
         let mut conflicts = 0;
@@ -190,9 +186,8 @@ impl AlertClient {
                 let (id, version, state) = (record.id().to_owned(), record.version(), record.state());
                 return Ok(Stored { id, version, state, warnings: Vec::new() });
             };
-            let about = About { subject: hash(record.id()), basis: Some(Basis { name, record }) };
             let pause = backoff(self.routing().random(), conflicts);
-            match self.write(request, about).await {
+            match self.write(request, Some((&alert, Basis { name, record }))).await {
                 Err(error) if error.code == codes::VERSION_CONFLICT && began.elapsed() + pause < limit => {
                     sleep(pause).await
                 }
@@ -205,33 +200,48 @@ impl AlertClient {
     async fn write<C: Call<Answer = pb::WriteResponse> + Message>(
         &self,
         request: C,
-        about: About,
+        on: Option<(&AlertName, Basis)>,
     ) -> Result<Stored, Error> {
-        self.write_once(request, about, |response| self.confirm(response)).await.map(stored)
-    }
-
-    /// A call that is meant to store an alert again must not pass for the repetition of the one that first stored it.
-    async fn confirm(&self, first: pb::WriteResponse) -> Result<pb::WriteResponse, Error> {
-        if !first.repeated_request {
-            return Ok(first);
-        }
-        let is_over = |state| matches!(state, pb::AlertState::Deleted | pb::AlertState::Expired);
-        let is_over_now = match self.alert(&first.alert_id).await {
-            Ok(record) => is_over(record.state()),
-            Err(error) if error.is_not_found() => true,
+        let named = on.as_ref().map(|(name, basis)| (*name, basis.record.id().to_owned()));
+        let confirm = async |first: pb::WriteResponse| match self.is_in_effect(&first, named).await {
+            Ok(true) => Ok(first),
+            Ok(false) => Err(superseded(&format!("version {} of alert {}", first.version, first.alert_id))),
             Err(mut error) => {
                 error.maybe_applied = true;
-                return Err(error);
+                Err(error)
             }
         };
-        if is_over_now == is_over(first.state()) {
-            return Ok(first);
-        }
-        let (id, since) = (&first.alert_id, if is_over_now { "has ended" } else { "was revived" });
-        let message =
-            format!("an earlier attempt was applied, but alert {id} {since} since; another call writes again");
-        Err(Error::local(codes::WRONG_STATE, message))
+        self.write_once(request, on.map(|(_, basis)| basis), confirm).await.map(stored)
     }
+
+    /// A caller may mean a new write, not a repetition. The first result serves both only while nothing has followed it.
+    /// `named` is the caller's name for the alert, and the id that it stood for.
+    async fn is_in_effect(
+        &self,
+        first: &pb::WriteResponse,
+        named: Option<(&AlertName, String)>,
+    ) -> Result<bool, Error> {
+        let read = async |name: AlertName| match self.alert(name).await {
+            Err(error) if error.is_not_found() => Ok(None),
+            other => other.map(Some),
+        };
+        if !first.repeated_request {
+            return Ok(true);
+        }
+        if let Some((name, id)) = named.filter(|(name, _)| !matches!(name, AlertName::Id(_)))
+            && read(name.clone()).await?.is_some_and(|record| record.id() != id)
+        {
+            return Ok(false);
+        }
+        Ok(read((&first.alert_id).into()).await?.is_some_and(|record| record.version() == first.version))
+    }
+}
+
+/// The error of a repetition whose first attempt stored `result`.
+pub(super) fn superseded(result: &str) -> Error {
+    let message =
+        format!("an earlier attempt stored {result}, but another write has followed; a further call writes again");
+    Error::local(codes::SUPERSEDED, message)
 }
 
 /// The alert of `record` after `change`.

@@ -48,7 +48,7 @@ impl Alert {
         add_new(&mut self.objects.get_or_insert_default().objects, object);
     }
 
-    /// Adds a warning marker, unless the alert has it.
+    /// Adds a warning marker to an alert on a person, unless it has it.
     pub fn add_warning(&mut self, warning: impl Into<Warning>) {
         let (markers, marker) = (&mut self.identities.get_or_insert_default().markers, Some(warning.into().into()));
         if markers.iter().all(|it| it.marker != marker) {

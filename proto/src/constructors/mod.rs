@@ -6,6 +6,7 @@ mod date_text;
 mod query;
 
 pub use date_text::InvalidDate;
+pub use query::QueriesOverlap;
 
 use crate::v1::{Code, Party};
 

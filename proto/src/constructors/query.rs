@@ -1,5 +1,7 @@
 //! Search queries.
 
+use std::fmt;
+
 use crate::{
     v1::{
         DocumentQuery, GetRequest, NumberPlate, ObjectQuery, PartialDate, PersonQuery, Query, SearchRequest, Traveller,
@@ -7,6 +9,18 @@ use crate::{
     },
     values::{Country, Gender, ObjectClass},
 };
+
+/// Two queries cannot be joined, because one would replace a part of the other.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct QueriesOverlap;
+
+impl fmt::Display for QueriesOverlap {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("a query holds one person, document, vehicle and object at most; search for each instead")
+    }
+}
+
+impl std::error::Error for QueriesOverlap {}
 
 impl Query {
     /// A person by name. The words may be in any order and script.
@@ -51,19 +65,40 @@ impl Query {
         }
     }
 
-    /// Also searches for this document, such as the one that the person presents. It replaces an earlier one.
+    /// Sets the country of the document, or of the number plate, that the query has. Another one lowers the score.
     #[must_use]
-    pub fn with_document(self, issuing_country: Country, number: impl Into<String>) -> Self {
-        let document =
-            DocumentQuery { number: number.into(), issuing_country: Some(issuing_country.into()), r#type: None };
-        Self { document: Some(document), ..self }
+    pub fn issued_by(mut self, country: impl Into<Country>) -> Self {
+        let country = Some(country.into().into());
+        self.vehicle.iter_mut().flat_map(|it| &mut it.plate).for_each(|it| it.country.clone_from(&country));
+        self.document.iter_mut().for_each(|it| it.issuing_country.clone_from(&country));
+        self
     }
 
-    /// Also searches for this number plate. It replaces an earlier one.
-    #[must_use]
-    pub fn with_plate(mut self, plate: NumberPlate) -> Self {
-        self.vehicle.get_or_insert_default().plate = Some(plate);
-        self
+    /// Searches for both, such as a person and the passport that they present.
+    ///
+    /// # Errors
+    /// Both have a part of the same kind, such as a document. Search for each instead.
+    pub fn and(self, other: Self) -> Result<Self, QueriesOverlap> {
+        fn either<T: Default + PartialEq>(one: T, other: T) -> Result<T, QueriesOverlap> {
+            match (one == T::default(), other == T::default()) {
+                (false, false) => Err(QueriesOverlap),
+                (is_unset, _) => Ok(if is_unset { other } else { one }),
+            }
+        }
+        // A choice of sub-queries would leave out the other query.
+        if !self.legs.is_empty() || !other.legs.is_empty() {
+            return Err(QueriesOverlap);
+        }
+        Ok(Self {
+            document: either(self.document, other.document)?,
+            mrz: either(self.mrz, other.mrz)?,
+            person: either(self.person, other.person)?,
+            vehicle: either(self.vehicle, other.vehicle)?,
+            object: either(self.object, other.object)?,
+            any_number: either(self.any_number, other.any_number)?,
+            legs: Vec::new(),
+            mrz_with_coincidences: self.mrz_with_coincidences || other.mrz_with_coincidences,
+        })
     }
 
     /// An identity document of any type and country, by its number.

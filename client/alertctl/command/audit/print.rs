@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use alert_audit::Filter;
-use alert_client::{json, pb, present::one_line};
+use alert_client::{json, pb, present::one_line, state::AuditTotals};
 use serde_json::Value;
 
 use super::{
@@ -26,12 +26,20 @@ pub struct Printer {
     filter: Filter,
     part: Vec<pb::AuditRecord>,
     summary: Summary,
+    totals: AuditTotals,
     has_begun: bool,
 }
 
 impl Printer {
     pub fn new(output: Output, filter: Filter) -> Self {
-        Self { output, filter, part: Vec::new(), summary: Summary::default(), has_begun: false }
+        Self {
+            output,
+            filter,
+            part: Vec::new(),
+            summary: Summary::default(),
+            totals: AuditTotals::default(),
+            has_begun: false,
+        }
     }
 
     /// True before the first record.
@@ -45,6 +53,7 @@ impl Printer {
         }
         if !self.output.is_json() {
             self.summary.add(&record);
+            self.totals.add(&record);
         }
         self.part.push(record);
         Ok(())
@@ -98,7 +107,9 @@ impl Printer {
             (id, Some(reference)) => format!("Alert {} ({id})\n", one_line(reference)),
         };
         let caution = if coverage.assess().gaps.is_empty() { "" } else { "; INCOMPLETE, see the gaps below" };
-        let headline = format!("{subject}{found}{caution}");
+        let totals = self.totals.lines().into_iter().filter(|_| self.filter.alert_id().is_empty());
+        let totals = String::from_iter(totals.map(|line| format!("\n{}", one_line(&line))));
+        let headline = format!("{subject}{found}{caution}{totals}");
         let (summary, rows) = (self.summary.table(&names), table::records(&self.part, &self.filter, &names));
         match (self.is_empty(), self.has_begun) {
             (true, _) => headline,

@@ -114,7 +114,7 @@ fn details(record: &pb::AuditRecord, filter: &Filter, names: &Names) -> String {
         ("", caller(&record.caller)),
         ("outcome ", if record.outcome == "Ok" { String::new() } else { record.outcome.clone() }),
         ("", if record.attempts.len() > 1 { format!("{} attempts", record.attempts.len()) } else { String::new() }),
-        ("", if record.disclosed.len() == 1 && summary.queries.is_none() { String::new() } else { summary.counts() }),
+        ("", summary.counts()),
         ("", disclosed.join(", ")),
         ("purpose ", context.purpose.unwrap_or_default().value),
         ("asked: ", shortened(&summary.asked.join(", "), TEXT_CHARACTERS_MAX)),

@@ -104,11 +104,17 @@ pub fn rows<'a>(rows: impl IntoIterator<Item = &'a Row>) -> Markup {
                         _ if is_action(row) => "Action to take",
                         label => label,
                     }) }
-                    // The sheet has escaped the line breaks of the owner's instructions.
-                    dd { @if is_action(row) { (lines(&row.text.replace("\\n", "\n"))) } @else { (row.text) } }
+                    dd { (lines(&row.text)) }
                 }
             }
         }
+    }
+}
+
+/// A sheet escapes the line breaks of an action's instructions, which a page can show.
+pub fn restore_line_breaks(sheet: &mut present::Sheet, texts: &[pb::LocalisedText]) {
+    for it in texts.iter().filter(|it| it.text.contains('\n')) {
+        sheet.rows.iter_mut().for_each(|row| row.text = row.text.replace(&*one_line(&it.text), &it.text));
     }
 }
 

@@ -3,7 +3,11 @@
 use std::collections::{BTreeSet, VecDeque};
 
 use alert_audit::Filter;
-use alert_client::{codes, pb, present::one_line, state::AuditSummary};
+use alert_client::{
+    codes, pb,
+    present::one_line,
+    state::{AuditSummary, AuditTotals},
+};
 use jiff::Timestamp;
 use maud::{Markup, html};
 use uuid::Uuid;
@@ -119,7 +123,7 @@ pub async fn submit(kind: Kind, console: &Console<'_>, mut form: Form) -> Page {
         return kind.page(console, &form, panel::failure(FAILED, failure));
     }
     let filter = Filter::new(terms.clone()).unwrap_or_default();
-    let (mut records, mut total, mut written) = (VecDeque::new(), 0, Written::default());
+    let (mut records, mut total, mut written) = (VecDeque::new(), 0, AuditTotals::default());
     let keep = |record| {
         written.add(&record);
         records.push_front(record);
@@ -179,7 +183,7 @@ pub async fn submit(kind: Kind, console: &Console<'_>, mut form: Form) -> Page {
             @if !alert_id.is_empty() {
                 p { "Alert: " (one_line(names.reference(alert_id).unwrap_or_default())) " " (one_line(alert_id)) }
             }
-            @if kind == Kind::Requests { (written.words()) }
+            @if kind == Kind::Requests { (list(written.lines())) }
             p { "Logs searched:" } (list(covered))
         }))
         @if !records.is_empty() {
@@ -191,29 +195,6 @@ pub async fn submit(kind: Kind, console: &Console<'_>, mut form: Form) -> Page {
         h2 { "Change the query" }
     };
     kind.page(console, &form, results)
-}
-
-/// The writes of all records that were found.
-#[derive(Default)]
-struct Written {
-    added: usize,
-    changed: usize,
-    syncs: Vec<String>,
-}
-
-impl Written {
-    fn add(&mut self, record: &pb::AuditRecord) {
-        let AuditSummary { added, changed, sync, .. } = AuditSummary::of(record, "", |_| false);
-        (self.added, self.changed) = (self.added + added, self.changed + changed);
-        self.syncs.extend(sync.map(|sync| format!("{}: completed {sync}", time(&record.at))));
-    }
-
-    fn words(&self) -> Markup {
-        html! {
-            @if self.added + self.changed > 0 { p { "Alerts: " (self.added) " added, " (self.changed) " changed." } }
-            (folded(self.syncs.iter().map(|it| html! { (one_line(it)) }).collect(), "sync"))
-        }
-    }
 }
 
 /// All of `items`, each on a line.

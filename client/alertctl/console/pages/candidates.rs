@@ -9,7 +9,7 @@ use crate::console::{
     form::{CONTEXT_FIELDS, Form},
     html::{
         panel::{Tone, list, panel},
-        rows,
+        restore_line_breaks, rows,
     },
 };
 
@@ -48,7 +48,8 @@ pub fn not_fully_searched(reasons: &[String]) -> Markup {
 
 /// One candidate, with the button that opens its record.
 pub fn card(form: &Form, candidate: &pb::Candidate, origin: &Origin<'_>) -> Markup {
-    let sheet = present::candidate_sheet(candidate);
+    let mut sheet = present::candidate_sheet(candidate);
+    restore_line_breaks(&mut sheet, &candidate.action_texts);
     let (version, traveller) = (candidate.version.to_string(), traveller_field(origin.traveller));
     let is_from_list = origin.traveller.is_some_and(|it| !it.list.is_empty());
     let values = [&candidate.alert_id, &version, origin.search_id, origin.receipt, &traveller];
@@ -79,7 +80,7 @@ pub fn search_fields(form: &Form) -> Markup {
 
 /// Hidden fields that pass the candidate and its search on to the next page.
 pub fn candidate_fields(form: &Form) -> Markup {
-    html! { (form.hidden(&CANDIDATE_FIELDS)) (search_fields(form)) (form.hidden(&[EARLIER])) }
+    html! { (form.hidden(&CANDIDATE_FIELDS)) (search_fields(form)) (form.hidden(&[EARLIER, "hit"])) }
 }
 
 /// A button that repeats the search. Results are not cached, so the browser's own button cannot return to them.

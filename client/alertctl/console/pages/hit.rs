@@ -100,9 +100,7 @@ pub fn unread(console: &Console<'_>, entry: &pb::InboxEntry) -> Markup {
 }
 
 pub fn is_reporter(console: &Console<'_>, hit: &pb::Hit) -> bool {
-    let (party, authority) = (hit.reported_by.clone(), hit.reporting_authority.clone());
-    let reporter = (&party.unwrap_or_default().code, &authority.unwrap_or_default().value);
-    console.caller().is_none_or(|it| (&it.country, &it.authority) == reporter)
+    console.caller().is_none_or(|caller| state::is_reported_by(hit, caller))
 }
 
 async fn mark_as_read(client: &AlertClient, form: &Form) -> Result<pb::HitResponse, Error> {
@@ -136,6 +134,7 @@ fn content(console: &Console<'_>, hit: &pb::Hit, words: HitStatus, deliveries: &
         (details(hit))
         (facts([("Answered", time(&hit.answered_at)), ("Delivery", deliveries.text(hit))]))
         form method="post" action="record" target="_blank" {
+            input type="hidden" name="hit" value=(hit.id);
             input type="hidden" name="alert" value=(hit.alert_id);
             input type="hidden" name="version" value=(hit.version_seen);
             input type="hidden" name="search-id" value=(hit.search_id);

@@ -83,7 +83,7 @@ pub async fn post(console: &Console<'_>, path: &str, form: Form) -> Option<Page>
         "report" => hit_report::submit(console, form).await,
         "hits" => hits::inbox(console, &form).await,
         "hit" => hit::submit(console, form).await,
-        "hit-news" => hit_news::refresh(console, &form).await,
+        "hit-news" => Page { title: "Hit", section: "hits", body: hit_news::refresh(console, &form).await },
         "finding" => finding::submit(console, form).await,
         "who-saw" => audit::submit(audit::Kind::WhoSaw, console, form).await,
         "requests" => audit::submit(audit::Kind::Requests, console, form).await,

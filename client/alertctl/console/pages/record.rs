@@ -4,7 +4,7 @@ use alert_client::{pb, present};
 use data_encoding::BASE64;
 use maud::{Markup, html};
 
-use super::{candidates, hit_report};
+use super::{candidates, hit_news, hit_report};
 use crate::console::{
     Console,
     form::{CONTEXT_FIELDS, Form},
@@ -13,7 +13,7 @@ use crate::console::{
         panel::{
             Tone, panel, {self},
         },
-        provenance, rows,
+        provenance, restore_line_breaks, rows,
     },
 };
 
@@ -37,6 +37,7 @@ pub async fn show(console: &Console<'_>, mut form: Form) -> Page {
     };
     let gaps = Vec::from_iter(gaps.take().iter().map(ToString::to_string));
     let body = html! {
+        @if form.given("hit").is_some() { (hit_news::refresh(console, &form).await) }
         (candidates::back_to_results(&form))
         @if !gaps.is_empty() { (panel(Tone::Caution, "May be out of date", panel::list(gaps))) }
         (record)
@@ -56,7 +57,10 @@ async fn record(console: &Console<'_>, form: &mut Form, response: &pb::GetRespon
     if is_active {
         form.set("version", info.version.to_string());
     }
-    let sheet = present::record_sheet(&record);
+    let mut sheet = present::record_sheet(&record);
+    for action in record.shown_action.iter().chain(&alert.action) {
+        restore_line_breaks(&mut sheet, &action.texts);
+    }
     let urgent = [is_warning, is_action].into_iter().flat_map(|is| sheet.rows.iter().filter(move |row| is(row)));
     let attachments = alert.attachments.iter().flat_map(|section| &section.attachments);
     let (photos, others): (Vec<_>, Vec<_>) = attachments.partition(|it| PHOTO_TYPES.contains(&it.media_type.as_str()));

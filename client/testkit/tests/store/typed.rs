@@ -38,7 +38,9 @@ async fn a_hit_is_reported_by_another_client_answered_and_told_of_the_end() {
     assert_eq!(bureau.change_alert(reference(), change).await.unwrap().version, 2);
 
     let query = Query::person("Odile Varnquist").with_gender(Gender::FEMALE).with_nationality("FR").with_namesakes();
-    let result = gate.check(query.with_document(Country::new("FR"), NUMBER)).await.unwrap();
+    let query = query.and(Query::document(NUMBER).issued_by("FR")).unwrap();
+    assert_eq!(query.clone().and(Query::document("X1234567")), Err(QueriesOverlap));
+    let result = gate.check(query).await.unwrap();
     let found = result.candidates()[0];
     assert_eq!((found.action(), found.warnings()), (Some(Action::PROTECT), vec![Warning::MEDICAL]));
     let text = found.save().to_string();
@@ -57,6 +59,7 @@ async fn a_hit_is_reported_by_another_client_answered_and_told_of_the_end() {
     assert_eq!(gate.answer(&waiting.id, "no").await.unwrap_err().kind(), ErrorKind::NotPermitted);
     bureau.answer(&waiting.id, "Keep her safe.").await.unwrap();
     assert_eq!(gate.conversation(&waiting.id).await.unwrap().messages[0].text, "Keep her safe.");
+    assert_eq!(gate.answered_hits(SystemTime::UNIX_EPOCH).await.unwrap()[0].id, waiting.id);
 
     bureau.cancel_alert(reference(), DeletionReason::LOCATED).await.unwrap();
     assert_eq!(gate.alert(&id).await.unwrap_err().kind(), ErrorKind::NotFound);
@@ -90,7 +93,7 @@ async fn objects_and_organisations_are_stored_and_found() {
         .await
         .unwrap();
     let queries = [
-        Query::default().with_plate(plate),
+        Query::plate(plate.number).issued_by("GB"),
         Query::engine_number("E4471902"),
         Query::object(ObjectClass::FIREARM, "G7731902"),
         Query::person("Quillmarsh Veltrane"),
@@ -107,7 +110,7 @@ async fn a_draft_is_approved_only_as_it_was_read() {
     let [author, reviewer] = ["a", "b"].map(|name| store.bureau().with_defaults(|it| it.officer_ref = name.into()));
     let id = author.draft_alert(missing()).await.unwrap().id;
     author.submit_alert(&id).await.unwrap();
-    let first = reviewer.alert(&id).await.unwrap();
+    let first = reviewer.submitted_drafts().await.unwrap().remove(0);
     assert_eq!(reviewer.reject_alert(&first, "Add the marker.").await.unwrap().state, AlertState::Draft);
     author.change_alert(&id, |it| it.add_warning(Warning::MEDICAL)).await.unwrap();
     author.submit_alert(&id).await.unwrap();
@@ -164,16 +167,49 @@ async fn a_repeated_write_gives_its_first_result() {
     );
 }
 
-#[tokio::test]
-async fn a_repetition_never_says_that_an_ended_alert_is_stored() {
-    let store = TestStore::start();
-    let bureau = hasty(store.bureau());
+/// Makes `write` with an unknown outcome, then `later`. Returns the result of the second call after that.
+async fn superseded<T>(store: &TestStore, write: impl AsyncFn() -> Result<T, Error>, later: impl Future) -> T {
     store.inject(Fault::UnknownOutcomeApplied);
-    bureau.create_alert(missing()).await.unwrap_err();
+    assert_eq!(write().await.err().map(|it| it.kind()), Some(ErrorKind::OutcomeUnknown));
     store.heal();
-    store.bureau().cancel_alert(reference(), DeletionReason::ERROR).await.unwrap();
-    assert_eq!(bureau.create_alert(missing()).await.unwrap_err().kind(), ErrorKind::Conflict);
-    assert_eq!(bureau.create_alert(missing()).await.unwrap().state, AlertState::Active);
+    later.await;
+    assert_eq!(write().await.err().map(|it| it.kind()), Some(ErrorKind::Superseded));
+    write().await.unwrap()
+}
+
+#[tokio::test]
+async fn a_repetition_never_claims_an_effect_that_a_later_write_may_have_undone() {
+    let store = TestStore::start();
+    let (bureau, other) = (hasty(store.bureau()), store.bureau());
+    let cancel = async || bureau.cancel_alert(reference(), DeletionReason::ERROR).await;
+    let created = superseded(&store, async || bureau.create_alert(missing()).await, cancel()).await;
+    assert_eq!(created.state, AlertState::Active);
+
+    let warn = async || bureau.change_alert(reference(), |it| it.add_warning(Warning::MEDICAL)).await;
+    superseded(&store, warn, other.change_alert(reference(), |it| *it = missing())).await;
+    assert_eq!(bureau.alert(reference()).await.unwrap().warnings(), [Warning::MEDICAL]);
+
+    let result = store.searcher().check(Query::person("Odile Varnquist")).await.unwrap();
+    let hit = HitId::new(result.candidates()[0].report(Outcome::confirmed("Dover")).await.unwrap().id);
+    superseded(&store, async || bureau.say(&hit, "Hold.").await, bureau.say(&hit, "Release.")).await;
+    assert_eq!(bureau.conversation(&hit).await.unwrap().messages.last().unwrap().text, "Hold.");
+
+    assert_ne!(superseded(&store, cancel, other.create_alert(missing())).await.id, created.id);
+}
+
+#[tokio::test]
+async fn a_reference_that_two_bureaux_use_names_the_callers_own_alert() {
+    let store = TestStore::start();
+    let (ours, theirs) = (store.bureau(), store.client("GB/psni/desk/bureau", "alert-management"));
+    let mut foreign = missing();
+    foreign.core.as_mut().unwrap().owner =
+        Some(Owner::new("GB", "psni", Contact::staffed_24h("Desk", "+44 28 9649 6100")));
+    theirs.create_alert(foreign).await.unwrap();
+    let id = ours.create_alert(missing()).await.unwrap().id;
+    assert_eq!(store.searcher().alert(reference()).await.unwrap_err().kind(), ErrorKind::Invalid);
+    assert!(ours.alert("M/1").await.unwrap_err().message.contains("Reference"));
+    assert_eq!(ours.alert(AlertName::InSystem("UK".into(), reference())).await.unwrap().id(), id);
+    assert_eq!(ours.cancel_alert(reference(), DeletionReason::ERROR).await.unwrap().id, id);
 }
 
 #[tokio::test]

@@ -3,7 +3,10 @@
 use alert_harness::process::LocalCluster;
 
 use super::{Console, browser::Browser, start};
-use crate::{changed_answers::until_enabled, desk::Desk};
+use crate::{
+    changed_answers::until_enabled,
+    desk::{Desk, Form},
+};
 
 const SURNAMES: [&str; 11] = [
     "Abrelow",
@@ -57,10 +60,18 @@ async fn a_sync_has_its_counts_and_a_list_shows_the_traveller_sought() {
     browser.inspect("audit-list");
     browser.fill(&[("name", ""), ("by", "loader"), ("authority", "National Crime Agency")]);
     browser.click("#find");
-    browser.shows(&["11 added, 0 changed", "a sync of UK: 12 entries, 1 rejected"]);
+    browser.shows(&["Alerts: 11 added", "a sync of UK: 12 entries, 1 rejected"]);
     browser.inspect("audit-sync");
     browser.click("button[name=alert]");
     browser.shows(&["Alert: UK M/", "change, version 1"]);
-    desk.run("auditor", &["audit", "who-saw", "M/3"]).shows(&["Alert UK M/3"]);
+    let by_reference = desk.run("auditor", &["audit", "who-saw", "M/3"]).shows(&["Alert UK M/3"]);
+    assert!(!by_reference.data.contains("M/0"), "{by_reference:?}");
+    let id = desk.done("bureau", Form::Json, &["get", "--reference", "M/4"]).value(Form::Json, "/record/info/id", "");
+    desk.done("bureau", Form::Table, &["cancel", &id, "--reason", "located", "--yes", "--officer", "loader"]);
+    let file = desk
+        .file("more.csv", "Reference,Category,Surname,Forenames,Date of birth\nM/20,missing,Lorne,Ilse,09/06/1979\n");
+    desk.run("bureau", &["sync", &file, "--source", "UK", "--set", phone, "--partial", "--yes", "--officer", "loader"]);
+    let asked = desk.run("auditor", &["audit", "asked", "--by", "loader"]).shows(&["Alerts: 12 added, 1 cancelled"]);
+    assert_eq!(asked.data.matches("that was partial").count(), 1, "{asked:?}");
     desk.refused("auditor", &["audit", "who-saw", "M/99"], 1, "no alert with this reference");
 }

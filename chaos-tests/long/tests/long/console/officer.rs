@@ -384,3 +384,42 @@ async fn the_bureau_closes_a_finding_and_an_open_page_drops_it() {
     assert!(page.as_str().unwrap().contains("The finding is closed"), "{page}");
     browser.wait(&format!("!document.querySelector('{button}')"));
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_hit_under_another_purpose_names_its_subject_and_its_pages_stay_current() {
+    let Some(mut browser) = Browser::start("the console's open pages of a hit") else { return };
+    let cluster = start(LocalCluster::builder().nodes(1)).await;
+    let (desk, owner) = (Desk::new(&cluster), bureau(&cluster));
+    until_enabled(&cluster).await;
+    let mut alert = known::wanted_holder().alert;
+    alert.core.as_mut().unwrap().purposes =
+        ["police-check", "alert-management"].map(|it| pb::Code::new("purpose", it)).into();
+    alert.set_action("arrest".into(), "See X:\\new.\nCall first.");
+    let owner = owner.with_defaults(|it| it.purpose = "alert-management".into());
+    let alert_id = create(&owner, alert, "limited").await;
+    let console = Console::start(&desk, "search");
+    browser.open(&console.url);
+    search(&mut browser, &[("document", "507741268"), ("purpose", "police-check")]);
+    browser.shows(&["See X:\\new.\nCall first."]);
+    browser.click(".candidate button");
+    browser.fill(&[("outcome", "confirmed"), ("place", "Dover")]);
+    browser.click("#send");
+    browser.click("nav a[href=hits]");
+    browser.shows(&["Quenthorpe"]);
+    browser.click("button[name=hit]");
+    browser.shows(&["Quenthorpe", "Owner's contact"]);
+    let hit = owner.waiting_hits().await.unwrap().hits.remove(0).id;
+    owner.answer(&hit, "Release her.").await.unwrap();
+    browser.shows(&["1 new message", "Release her."]);
+
+    browser.eval("document.querySelector('form[action=record]').target = ''");
+    browser.click("form[action=record] button");
+    browser.shows(&["Full record"]);
+    browser.eval("scrollTo(0, document.body.scrollHeight)");
+    owner.cancel_alert(&alert_id, "revoked").await.unwrap();
+    browser.shows(&["1 new notice"]);
+    browser.wait("scrollY > 0 && document.querySelector('#live h2').getBoundingClientRect().top >= 0");
+    cluster.node(1).unwrap().kill().unwrap();
+    browser.shows(&["Notices cannot be checked"]);
+    assert_eq!(verdict(&mut browser)[0], "This alert has ended, or is no longer available");
+}
