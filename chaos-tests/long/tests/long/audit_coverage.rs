@@ -156,7 +156,8 @@ async fn the_log_of_a_removed_node_is_missing_without_its_archive() {
     audit(&desk, &["who-saw", alert_harness::audit_log::ALERT], 3, "the store has no alert");
     audit(&desk, &["who-saw", &van, "--until", "2020-01-01"], 0, "covered");
     audit(&desk, &["who-saw", &format!("elsewhere:{van}")], 1, "not a live source");
-    for malformed in ["x", ":", "ABROAD:", "ABROAD: 17", " ABROAD:17"] {
+    audit(&desk, &["who-saw", "x"], 1, "no alert with this reference was found");
+    for malformed in [":", "ABROAD:", "ABROAD: 17", " ABROAD:17"] {
         audit(&desk, &["who-saw", malformed], 1, "must be a hyphenated UUID, or SOURCE:ID");
     }
     audit(&desk, &["close", text(&node.directories().unwrap()[2]), "--by", "tester"], 2, "a node is writing");
