@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use rand::{SeedableRng, rngs::SmallRng};
+
 use super::{World, handover::written_since, net::node_name};
 use crate::validate::Findings;
 
@@ -66,10 +68,11 @@ impl BrokenLinks {
             }
             Self::Loss => {
                 let ends @ [a, b] = [leader, others[0]];
+                let mut chance = SmallRng::from_rng(&mut check.world.random);
                 check.expect_transfer(&format!("the link between nodes {a} and {b} loses packets"), &ends, |is_on| {
                     [(a, b), (b, a)]
                         .into_iter()
-                        .for_each(|(from, to)| directory.lose_packets(from, to, 25 * u32::from(is_on)));
+                        .for_each(|(from, to)| directory.lose_packets(from, to, 25 * u32::from(is_on), &mut chance));
                 })
             }
         }
@@ -107,7 +110,7 @@ impl Check<'_> {
     }
 
     /// While `set_fault` has it on, leadership must leave the `unfit` nodes.
-    fn expect_transfer(&mut self, fault: &str, unfit: &[u64], set_fault: impl Fn(bool)) -> Result<(), String> {
+    fn expect_transfer(&mut self, fault: &str, unfit: &[u64], mut set_fault: impl FnMut(bool)) -> Result<(), String> {
         set_fault(true);
         let has_left =
             self.world.step_until(RETURN, |world| world.observer.leader().is_some_and(|id| !unfit.contains(&id)))?;

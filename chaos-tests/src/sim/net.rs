@@ -13,6 +13,7 @@ use alert_core::alert::{Caller, Role};
 use alert_runtime::seam::{Accepted, Connector, Io, Listener, PeerIdentity, PeerTarget, SourceConnector, SourceTarget};
 use futures::future::{BoxFuture, select_all, try_join_all};
 use parking_lot::Mutex;
+use rand::rngs::SmallRng;
 use tokio::time::sleep;
 use turmoil::net::{TcpListener, TcpStream};
 
@@ -78,11 +79,11 @@ impl Directory {
     }
 
     /// Loses packets from one node to another, likewise.
-    pub fn lose_packets(&self, from: u64, to: u64, percent: u32) {
-        self.change_direction(from, to, |shape| shape.loss_percent = percent);
+    pub fn lose_packets(&self, from: u64, to: u64, percent: u32, chance: &mut SmallRng) {
+        self.change_direction(from, to, |shape| shape.lose_packets(percent, chance));
     }
 
-    fn change_direction(&self, from: u64, to: u64, change: impl Fn(&mut Shape)) {
+    fn change_direction(&self, from: u64, to: u64, mut change: impl FnMut(&mut Shape)) {
         let [own, theirs] =
             [(from, to), (to, from)].map(|(a, b)| self.shapes(&node_name(a), b).expect("the run shapes its links"));
         [&own[0], &theirs[1]].into_iter().for_each(|shape| change(&mut shape.lock()));

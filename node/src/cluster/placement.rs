@@ -199,6 +199,12 @@ impl Placement {
         membership.nodes().map(|(id, _)| *id).filter(|id| *id != voter).filter(is_broken).collect()
     }
 
+    /// True if either end finds that this node's link with a member loses packets.
+    fn has_loss_with(&self, member: NodeId) -> bool {
+        self.node.links().lossy.contains(&member)
+            || self.node.peers().links_of(member).is_some_and(|it| it.lossy.contains(&self.node.id()))
+    }
+
     fn reaches_more_than_leader(&self) -> bool {
         let own = self.unreached(self.node.id()).len();
         self.node.view().leader_id().is_some_and(|leader| own < self.unreached(leader).len())
@@ -306,7 +312,12 @@ impl Duty<Arc<Placement>> for Mover {
         let backoff = &mut self.backoffs[reason as usize];
         let unreached = placement.unreached(node.id());
         let lacks_only_ports = reason == Reason::Reach && unreached.iter().all(|id| node.peers().is_port_link(*id));
-        let wait = backoff.wait().max(if lacks_only_ports { PORT_RETURNS_WITHIN } else { Duration::ZERO });
+        let wait = match backoff.wait() {
+            wait if lacks_only_ports => wait.max(PORT_RETURNS_WITHIN),
+            // Loss has lasted for seconds when it is detected.
+            wait if reason == Reason::Reach && unreached.iter().any(|id| placement.has_loss_with(*id)) => wait / 4,
+            wait => wait,
+        };
         best.retain(|id| since(*id).elapsed() >= wait);
         if best.is_empty() || reason != Reason::Unfit && !node.changes().is_idle() {
             return Some(INTERVAL);

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep, timeout_at};
 use tonic::Streaming;
 
-use super::{channel::Channel, held::Held, wire};
+use super::{channel::Channel, held::Held, loss::Loss, wire};
 
 pub(super) const PING_INTERVAL: Duration = Duration::from_millis(500);
 /// The round trip is the median of this many pings, so that one hiccup changes nothing.
@@ -113,19 +113,20 @@ pub(super) async fn ping_once(client: &mut PeerLinkServiceClient<Channel>) -> Op
     Some((pong, Heard { at: Instant::now(), measured, links }))
 }
 
-/// Pings the peer until dropped, and publishes the results in `heard` and `held`. `note` gets each round trip, and may
-/// ask for a shorter pause.
-pub(super) async fn ping(
+/// Pings the peer until dropped, and publishes the results in `heard` and `held`. `loss` gives the measurement
+/// of loss, if this link has one.
+pub(super) async fn ping<'a>(
     mut client: PeerLinkServiceClient<Channel>,
     heard: &Mutex<Option<Heard>>,
     held: &Held,
-    note: impl Fn(Duration) -> Option<Duration>,
+    loss: impl Fn() -> Option<&'a Mutex<Loss>>,
     interval: Duration,
 ) -> Infallible {
     let mut samples = VecDeque::new();
     loop {
+        let loss = loss().inspect(|it| it.lock().note_ping());
         let answer = ping_once(&mut client).await;
-        let pause = answer.as_ref().and_then(|(_, now)| note(now.measured.round_trip));
+        let pause = answer.as_ref().and_then(|_| loss?.lock().note_answer());
         *heard.lock() = answer.map(|(pong, mut now)| {
             held.merge(pong.held);
             samples.push_front(now.measured.round_trip);

@@ -11,12 +11,12 @@ use tokio::time::Instant;
 const WINDOW: Duration = Duration::from_secs(8);
 /// A retransmission adds more than this. Linux waits at least 200 ms for it.
 const JUMP: Duration = Duration::from_millis(150);
-/// Fewer peaks may be bursts of traffic, or pauses of a process.
-const PEAKS_MIN: usize = 3;
-/// Late pings take this long in half a window at a loss of about 10 %.
+/// A pause of a process, a burst of traffic or a new path makes round trips rise and fall only once.
+const TURNS_MIN: usize = 2;
+/// A link is lossy if the late pings of half a window took this long.
 const LOSSY_FROM: Duration = Duration::from_millis(2000);
-/// The same for the pings of a whole window that take so long that a search would fail.
-const STALLED_FROM: Duration = Duration::from_secs(3);
+/// The longest of them may be a pause or an outage, so the others must have taken this long.
+const BESIDES_LONGEST: Duration = Duration::from_millis(750);
 /// A lossy link stays so until it has been below this for [`WHOLE_AFTER`]. Otherwise leadership would follow chance.
 const LOSSY_UNTIL: Duration = Duration::from_millis(1000);
 const WHOLE_AFTER: Duration = Duration::from_secs(30);
@@ -27,28 +27,34 @@ const DOUBT_INTERVAL: Duration = Duration::from_millis(50);
 pub(super) struct Loss {
     /// When each ping was answered, and its round trip.
     pings: VecDeque<(Instant, Duration)>,
+    /// When the oldest ping without an answer was sent. A long stall ends its connection, and the wait goes on.
+    waiting_since: Option<Instant>,
     lossy_until: Option<Instant>,
 }
 
 impl Loss {
-    /// Notes a ping that was just answered. Returns the pause before the next one, if that should be shorter.
-    pub fn note(&mut self, round_trip: Duration) -> Option<Duration> {
+    pub fn note_ping(&mut self) {
+        self.waiting_since.get_or_insert_with(Instant::now);
+    }
+
+    /// Returns the pause before the next ping, if that should be shorter.
+    pub fn note_answer(&mut self) -> Option<Duration> {
         let now = Instant::now();
         self.pings.retain(|(at, _)| now - *at < WINDOW);
-        self.pings.push_back((now, round_trip));
+        self.pings.push_back((now, now - self.waiting_since.take()?));
         let times = Vec::from_iter(self.pings.iter().map(|(_, time)| *time));
-        let fastest = times.iter().copied().min().unwrap_or_default();
+        let late_from = (2 * *times.iter().min()? + JUMP).min(SERVED_STALENESS_MAX);
         let recent = self.pings.iter().filter(|(at, _)| now - *at < WINDOW / 2).map(|(_, time)| *time);
-        let waited: Duration = recent.filter(|it| *it > 2 * fastest + JUMP).sum();
+        let late = recent.filter(|it| *it > late_from);
+        let (waited, longest): (Duration, _) = (late.clone().sum(), late.max()?);
         let rises = Vec::from_iter(times.windows(2).filter(|it| it[0].abs_diff(it[1]) > JUMP).map(|it| it[0] < it[1]));
-        let peaks = rises.windows(2).filter(|it| it == &[true, false]).count();
-        let is_jagged = peaks >= PEAKS_MIN && waited >= if self.is_lossy() { LOSSY_UNTIL } else { LOSSY_FROM };
-        // A heavy loss leaves too few pings for peaks.
-        let stalls = Vec::from_iter(times.iter().filter(|it| **it > SERVED_STALENESS_MAX));
-        if is_jagged || stalls.len() > 1 && stalls.into_iter().sum::<Duration>() >= STALLED_FROM {
+        if rises.windows(2).filter(|it| it[0] != it[1]).count() >= TURNS_MIN
+            && waited >= if self.is_lossy() { LOSSY_UNTIL } else { LOSSY_FROM }
+            && waited - longest >= BESIDES_LONGEST
+        {
             self.lossy_until = Some(now + WHOLE_AFTER);
         }
-        (!waited.is_zero()).then_some(DOUBT_INTERVAL)
+        Some(DOUBT_INTERVAL)
     }
 
     pub fn is_lossy(&self) -> bool {
@@ -64,8 +70,9 @@ mod tests {
     async fn ping(loss: &mut Loss, round_trips_ms: &[u64], seconds: u64) -> bool {
         let (until, mut was_lossy) = (Instant::now() + Duration::from_secs(seconds), false);
         for round_trip in round_trips_ms.iter().cycle().map(|ms| Duration::from_millis(*ms)) {
+            loss.note_ping();
             tokio::time::advance(round_trip).await;
-            tokio::time::advance(loss.note(round_trip).unwrap_or(Duration::from_millis(500))).await;
+            tokio::time::advance(loss.note_answer().unwrap_or(Duration::from_millis(500))).await;
             was_lossy |= loss.is_lossy();
             if Instant::now() >= until {
                 break;
@@ -79,10 +86,11 @@ mod tests {
         let rare = [[20; 19].as_slice(), &[240]].concat();
         let pauses = [[20; 90].as_slice(), &[3000]].concat();
         let bursts = [[20; 30].as_slice(), &[200, 400, 600, 800, 600, 400, 200]].concat();
-        for harmless in [&[20][..], &[500, 700, 900], &rare, &pauses, &bursts] {
+        let outages = [[20; 30].as_slice(), &[240, 20, 9000, 240]].concat();
+        for harmless in [&[20][..], &[500, 700, 900], &[1400], &rare, &pauses, &bursts, &outages] {
             assert!(!ping(&mut Loss::default(), harmless, 60).await, "{harmless:?}");
         }
-        assert!(ping(&mut Loss::default(), &[1400, 2000], 4).await);
+        assert!(ping(&mut Loss::default(), &[1400, 2000], 6).await);
         let mut loss = Loss::default();
         for round_trip in [2, 300, 2] {
             assert!(!ping(&mut loss, &[round_trip], 10).await, "the path has changed to {round_trip} ms");
@@ -92,5 +100,19 @@ mod tests {
         assert!(loss.is_lossy());
         ping(&mut loss, &[20], 20).await;
         assert!(!loss.is_lossy());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_ping_that_is_lost_with_its_connection_counts_as_late() {
+        let mut loss = Loss::default();
+        ping(&mut loss, &[20], 8).await;
+        for _ in 0..2 {
+            assert!(!loss.is_lossy());
+            loss.note_ping();
+            tokio::time::advance(Duration::from_secs(3)).await;
+            ping(&mut loss, &[20], 0).await;
+            ping(&mut loss, &[20], 0).await;
+        }
+        assert!(loss.is_lossy());
     }
 }

@@ -109,8 +109,8 @@ impl Connection {
             match kind {
                 ConnectionKind::Control => {
                     // A port's link has no room for the pings of that measurement.
-                    let note = |time| (!hello.port_links.has(state.node_id)).then(|| state.loss.lock().note(time))?;
-                    link::ping(self.link_client(), &state.heard, &hello.held, note, ping_interval).await
+                    let loss = || (!hello.port_links.has(state.node_id)).then_some(&state.loss);
+                    link::ping(self.link_client(), &state.heard, &hello.held, loss, ping_interval).await
                 }
                 _ => self.progress.follow(reports, &state.bytes_arrived_at).await,
             }

@@ -175,15 +175,28 @@ async fn a_leader_that_receives_only_small_packets_hands_over_and_every_node_ser
 #[tokio::test(start_paused = true)]
 async fn leadership_leaves_a_link_that_loses_a_quarter_of_its_packets_but_not_one_that_loses_a_few() {
     let world = cluster(3).await;
-    world.pipes.lose_packets(1, 2, 2);
+    world.pipes.lose_packets(1, 2, 2, 1);
     assert_steady(&world, 60).await;
-    world.pipes.lose_packets(1, 2, 25);
-    let began = Instant::now();
+    world.pipes.lose_packets(1, 2, 25, 1);
     world.until("node 3 leads", |world| world.node(3).view().leads()).await;
-    assert!(began.elapsed() < LIMIT, "{:?}", began.elapsed());
     assert_steady(&world, 150).await;
     assert!(world.health(1).is_raised(Condition::PacketsLost));
-    world.pipes.lose_packets(1, 2, 0);
+    world.pipes.lose_packets(1, 2, 0, 1);
     sleep(110 * SECOND).await;
     assert_eq!(world.leader().await, 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn leadership_leaves_a_lossy_link_in_time_whichever_packets_are_lost() {
+    for seed in 1..=8 {
+        let mut world = cluster(3).await;
+        pairs(3).for_each(|(a, b)| world.pipes.shape(a, b, Duration::from_millis(10 * seed), None));
+        world.pipes.lose_packets(1, 2, 25, seed);
+        let began = Instant::now();
+        world.until("node 3 leads", |world| world.node(3).view().leads()).await;
+        assert!(began.elapsed() < LIMIT, "seed {seed}: {:?}", began.elapsed());
+        for id in world.running() {
+            world.kill(id).await;
+        }
+    }
 }

@@ -16,6 +16,7 @@ use std::{
 use alert_core::alert::{Caller, Role};
 use alert_runtime::seam::{Accepted, Connector, Io, Listener, PeerIdentity, PeerTarget, Ridden, Rider};
 use alert_storage::types::NodeId;
+use rand::{SeedableRng, rngs::SmallRng};
 use tokio::{io::duplex, sync::mpsc};
 use tokio_util::{
     io::InspectWriter,
@@ -98,9 +99,9 @@ impl Pipes {
     }
 
     /// Loses packets in both directions of a link that is [shaped](Self::shape).
-    pub fn lose_packets(&self, a: NodeId, b: NodeId, percent: u32) {
-        let state = self.0.lock().unwrap();
-        [(a, b), (b, a)].iter().for_each(|it| state.shapes[it].lock().loss_percent = percent);
+    pub fn lose_packets(&self, a: NodeId, b: NodeId, percent: u32, seed: u64) {
+        let (state, mut chance) = (self.0.lock().unwrap(), SmallRng::seed_from_u64(seed));
+        [(a, b), (b, a)].iter().for_each(|it| state.shapes[it].lock().lose_packets(percent, &mut chance));
     }
 
     /// The two nodes reach each other again.

@@ -22,16 +22,19 @@ pub struct Shape {
     pub bits_per_second: Option<u32>,
     /// A larger packet holds back its connection for as long as this is set, as TCP would send it again in vain.
     pub packet_bytes_max: Option<usize>,
-    /// A lost packet holds back its connection until it is sent again. That wait doubles with each further loss.
-    pub loss_percent: u32,
+    /// In per cent.
+    loss: Option<(u32, SmallRng)>,
     free_at: Option<Instant>,
-    packets: u64,
 }
 
 impl Shape {
+    /// A lost packet holds back its connection until it is sent again. That wait doubles with each further loss.
+    pub fn lose_packets(&mut self, percent: u32, chance: &mut SmallRng) {
+        self.loss = Some((percent, SmallRng::from_rng(chance)));
+    }
+
     fn loses_packet(&mut self) -> bool {
-        self.packets += u64::from(self.loss_percent > 0);
-        self.loss_percent > 0 && SmallRng::seed_from_u64(self.packets).random_ratio(self.loss_percent, 100)
+        self.loss.as_mut().is_some_and(|(percent, chance)| chance.random_ratio(*percent, 100))
     }
 }
 
