@@ -11,8 +11,8 @@ use tokio::time::Instant;
 const WINDOW: Duration = Duration::from_secs(8);
 /// A retransmission adds more than this. Linux waits at least 200 ms for it.
 const JUMP: Duration = Duration::from_millis(150);
-/// A pause of a process, a burst of traffic or a new path makes round trips rise and fall only once.
-const TURNS_MIN: usize = 2;
+/// Loss makes round trips turn twice within this many pings. Pauses, bursts and changes of path are further apart.
+const JAGGED_PINGS: usize = 12;
 /// A link is lossy if the late pings of half a window took this long.
 const LOSSY_FROM: Duration = Duration::from_millis(2000);
 /// The longest of them may be a pause or an outage, so the others must have taken this long.
@@ -47,8 +47,9 @@ impl Loss {
         let recent = self.pings.iter().filter(|(at, _)| now - *at < WINDOW / 2).map(|(_, time)| *time);
         let late = recent.filter(|it| *it > late_from);
         let (waited, longest): (Duration, _) = (late.clone().sum(), late.max()?);
-        let rises = Vec::from_iter(times.windows(2).filter(|it| it[0].abs_diff(it[1]) > JUMP).map(|it| it[0] < it[1]));
-        if rises.windows(2).filter(|it| it[0] != it[1]).count() >= TURNS_MIN
+        let steps = times[times.len().saturating_sub(JAGGED_PINGS)..].windows(2);
+        let rises = Vec::from_iter(steps.filter(|it| it[0].abs_diff(it[1]) > JUMP).map(|it| it[0] < it[1]));
+        if rises.windows(2).filter(|it| it[0] != it[1]).count() >= 2
             && waited >= if self.is_lossy() { LOSSY_UNTIL } else { LOSSY_FROM }
             && waited - longest >= BESIDES_LONGEST
         {
