@@ -198,6 +198,33 @@ async fn a_repetition_never_claims_an_effect_that_a_later_write_may_have_undone(
 }
 
 #[tokio::test]
+async fn a_repeated_submission_does_not_hide_a_rejection() {
+    let store = TestStore::start();
+    let (author, reviewer) = (hasty(store.bureau()), store.bureau().with_defaults(|it| it.officer_ref = "b".into()));
+    let id = author.draft_alert(missing()).await.unwrap().id;
+    let reject = async { reviewer.reject_alert(&reviewer.alert(&id).await.unwrap(), "Too early.").await.unwrap() };
+    superseded(&store, async || author.submit_alert(&id).await, reject).await;
+    assert_eq!(reviewer.submitted_drafts().await.unwrap()[0].id(), id);
+}
+
+#[tokio::test]
+async fn of_two_unknown_writes_on_one_alert_only_the_later_gives_its_first_result() {
+    let store = TestStore::start();
+    let bureau = hasty(store.bureau());
+    bureau.create_alert(missing()).await.unwrap();
+    let note = async |text: &str| {
+        bureau.change_alert(reference(), |it| it.internal.get_or_insert_default().note = text.into()).await
+    };
+    store.inject(Fault::UnknownOutcomeApplied);
+    for text in ["first", "second"] {
+        assert_eq!(note(text).await.unwrap_err().kind(), ErrorKind::OutcomeUnknown);
+    }
+    store.heal();
+    assert_eq!(note("first").await.unwrap_err().kind(), ErrorKind::Superseded);
+    assert_eq!(note("second").await.unwrap().version, 3);
+}
+
+#[tokio::test]
 async fn a_reference_that_two_bureaux_use_names_the_callers_own_alert() {
     let store = TestStore::start();
     let (ours, theirs) = (store.bureau(), store.client("GB/psni/desk/bureau", "alert-management"));
