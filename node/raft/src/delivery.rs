@@ -93,9 +93,10 @@ impl RaftNode {
         self.0.delivery.0.lock().stalled_since.map(|at| at.elapsed())
     }
 
-    /// True while this node sends a snapshot to that member.
-    pub fn is_sending_snapshot(&self, id: NodeId) -> bool {
-        self.0.delivery.0.lock().snapshots.contains(&id)
+    /// True while this node sends a snapshot to a member that has not followed its log in this term.
+    pub fn is_sending_first_snapshot(&self, id: NodeId) -> bool {
+        let is_sending = self.0.delivery.0.lock().snapshots.contains(&id);
+        is_sending && self.metrics().replication.is_some_and(|it| it.get(&id).is_none_or(Option::is_none))
     }
 
     /// The members with which this node's link is broken.

@@ -187,9 +187,10 @@ impl Placement {
             _ => node.peers().links_of(id),
         };
         let Some(links) = links_of(voter) else { return self.unreached(node.id()) };
-        // A snapshot may fill its link. A leader of release 0.5.0 knows no loss, and would hand back.
+        // A snapshot may fill its link, and each new leader starts it again. So only the leader under which a member fell
+        // behind hands over. A leader of release 0.5.0 knows no loss, and would hand back.
         let counts_loss = |ends: [NodeId; 2]| {
-            !ends.into_iter().any(|id| node.is_sending_snapshot(id))
+            !ends.into_iter().any(|id| node.is_sending_first_snapshot(id))
                 && node.newest().is_ok_and(|it| read_command_level(&*it.view).is_ok_and(|level| level > FLOOR_LEVEL))
         };
         let fails =

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use alert_core::state::command::{Command, Proposal};
 use alert_runtime::{
-    backend::{Level, Store},
+    backend::{AdminBackend, Level, Store},
     health::Condition,
 };
 use tokio::time::{Instant, sleep};
@@ -199,4 +199,26 @@ async fn leadership_leaves_a_lossy_link_in_time_whichever_packets_are_lost() {
             world.kill(id).await;
         }
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn leadership_leaves_a_lossy_link_during_a_snapshot_but_only_once() {
+    let mut world = cluster(3).await;
+    world.kill(2).await;
+    super::persons::load(&world, 1, 0..2000).await;
+    sleep(SECOND).await;
+    for id in [1, 3] {
+        let built = world.admin(id).trigger_snapshot(soon(10)).await.unwrap();
+        world.cut_log(id, built.snapshot_index).await;
+    }
+    [1, 3].into_iter().for_each(|id| world.pipes.shape(id, 2, SECOND / 100, Some(100_000)));
+    world.start(2).await;
+    sleep(5 * SECOND).await;
+    world.pipes.lose_packets(1, 2, 15, 1);
+    world.until("node 3 leads", |world| world.node(3).view().leads()).await;
+    world.pipes.lose_packets(1, 2, 0, 1);
+    world.pipes.lose_packets(3, 2, 15, 2);
+    assert_steady(&world, 45).await;
+    assert!(world.node(3).is_sending_first_snapshot(2) && world.node(3).links().lossy.contains(&2));
+    assert!(world.node(1).links().lossy.is_empty());
 }
