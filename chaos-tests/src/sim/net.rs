@@ -13,7 +13,7 @@ use alert_core::alert::{Caller, Role};
 use alert_runtime::seam::{Accepted, Connector, Io, Listener, PeerIdentity, PeerTarget, SourceConnector, SourceTarget};
 use futures::future::{BoxFuture, select_all, try_join_all};
 use parking_lot::Mutex;
-use rand::rngs::SmallRng;
+use rand::{SeedableRng, rngs::SmallRng};
 use tokio::time::sleep;
 use turmoil::net::{TcpListener, TcpStream};
 
@@ -80,7 +80,7 @@ impl Directory {
 
     /// Loses packets from one node to another, likewise.
     pub fn lose_packets(&self, from: u64, to: u64, percent: u32, chance: &mut SmallRng) {
-        self.change_direction(from, to, |shape| shape.lose_packets(percent, chance));
+        self.change_direction(from, to, |shape| shape.loss = Some((percent, SmallRng::from_rng(chance))));
     }
 
     fn change_direction(&self, from: u64, to: u64, mut change: impl FnMut(&mut Shape)) {

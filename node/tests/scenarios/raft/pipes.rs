@@ -101,7 +101,9 @@ impl Pipes {
     /// Loses packets in both directions of a link that is [shaped](Self::shape).
     pub fn lose_packets(&self, a: NodeId, b: NodeId, percent: u32, seed: u64) {
         let (state, mut chance) = (self.0.lock().unwrap(), SmallRng::seed_from_u64(seed));
-        [(a, b), (b, a)].iter().for_each(|it| state.shapes[it].lock().lose_packets(percent, &mut chance));
+        [(a, b), (b, a)]
+            .iter()
+            .for_each(|it| state.shapes[it].lock().loss = Some((percent, SmallRng::from_rng(&mut chance))));
     }
 
     /// The two nodes reach each other again.

@@ -3,7 +3,7 @@
 use std::{sync::Arc, time::Duration};
 
 use parking_lot::Mutex;
-use rand::{Rng, SeedableRng, rngs::SmallRng};
+use rand::{Rng, rngs::SmallRng};
 use tokio::{
     io::{self, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, DuplexStream},
     sync::mpsc,
@@ -22,17 +22,13 @@ pub struct Shape {
     pub bits_per_second: Option<u32>,
     /// A larger packet holds back its connection for as long as this is set, as TCP would send it again in vain.
     pub packet_bytes_max: Option<usize>,
-    /// In per cent.
-    loss: Option<(u32, SmallRng)>,
+    /// The percentage of lost packets, and what picks them. A lost packet holds back its connection until it is sent
+    /// again. That wait doubles with each further loss.
+    pub loss: Option<(u32, SmallRng)>,
     free_at: Option<Instant>,
 }
 
 impl Shape {
-    /// A lost packet holds back its connection until it is sent again. That wait doubles with each further loss.
-    pub fn lose_packets(&mut self, percent: u32, chance: &mut SmallRng) {
-        self.loss = Some((percent, SmallRng::from_rng(chance)));
-    }
-
     fn loses_packet(&mut self) -> bool {
         self.loss.as_mut().is_some_and(|(percent, chance)| chance.random_ratio(*percent, 100))
     }
