@@ -178,7 +178,9 @@ async fn leadership_leaves_a_link_that_loses_a_quarter_of_its_packets_but_not_on
     world.pipes.lose_packets(1, 2, 2, 1);
     assert_steady(&world, 60).await;
     world.pipes.lose_packets(1, 2, 25, 1);
+    let began = Instant::now();
     world.until("node 3 leads", |world| world.node(3).view().leads()).await;
+    assert!(began.elapsed() < LIMIT, "{:?}", began.elapsed());
     assert_steady(&world, 150).await;
     assert!(world.health(1).is_raised(Condition::PacketsLost));
     world.pipes.lose_packets(1, 2, 0, 1);
