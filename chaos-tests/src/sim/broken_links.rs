@@ -4,17 +4,18 @@ use std::time::Duration;
 
 use rand::{SeedableRng, rngs::SmallRng};
 
-use super::{World, handover::written_since, net::node_name};
+use super::{
+    World,
+    handover::written_since,
+    lasting::{SETTLE, settled_leader},
+    net::node_name,
+};
 use crate::validate::Findings;
 
 /// Service must return within this time.
 const RETURN: Duration = Duration::from_secs(10);
 /// Longer than it takes to notice a broken link and to move leadership.
 const STEADY: Duration = Duration::from_secs(7);
-/// Connections that a fault has stalled are replaced within this time.
-const SETTLE: Duration = Duration::from_secs(4);
-/// Earlier faults can make a link count as lossy for this long, which would be a second broken link.
-const LOSS_ENDS: Duration = Duration::from_secs(45);
 /// A leader that has stepped down leaves an election to the others for at least this long.
 const STAYS_OUT: Duration = Duration::from_millis(2500);
 /// Heartbeats and pings are smaller, and most entries are larger.
@@ -45,12 +46,7 @@ impl BrokenLinks {
         voters: &[u64],
         findings: &mut Findings,
     ) -> Result<(), String> {
-        let sees_loss = |world: &World| members.iter().any(|id| world.observer.node(*id).sees_loss);
-        if !world.step_until(LOSS_ENDS, |world| !sees_loss(world))? {
-            return Err("a link of the healed cluster still counts as lossy".into());
-        }
-        world.step_until(SETTLE, |_| false)?;
-        let leader = world.observer.leader().ok_or("the healed cluster lost its leader")?;
+        let leader = settled_leader(world, members)?;
         let mut check = Check { world, members, findings };
         let others = Vec::from_iter(voters.iter().copied().filter(|id| *id != leader));
         let directory = check.world.directory.clone();

@@ -17,7 +17,9 @@ use crate::{
 };
 
 /// Connections that earlier faults have stalled are replaced within this time.
-const SETTLE: Duration = Duration::from_secs(4);
+pub(super) const SETTLE: Duration = Duration::from_secs(4);
+/// Earlier faults can make a link count as lossy for this long, which would be a second fault.
+const LOSS_ENDS: Duration = Duration::from_secs(45);
 /// A slow leader must have handed over by then.
 const HAND_OVER: Duration = Duration::from_secs(5);
 /// The fault goes on for this long afterwards.
@@ -48,8 +50,7 @@ impl Lasting {
         members: &[u64],
         findings: &mut Findings,
     ) -> Result<(), String> {
-        world.step_until(SETTLE, |_| false)?;
-        let leader = world.observer.leader().ok_or("the healed cluster lost its leader")?;
+        let leader = settled_leader(world, members)?;
         world.timeline.note("fault", format!("{self:?} begins; node {leader} leads"));
         apply(world, Some(self), members, leader);
         let (client, errors) = (world.client(800_000, Task::Search), Arc::new(Mutex::new(None)));
@@ -103,6 +104,15 @@ fn apply(world: &World, fault: Option<Lasting>, members: &[u64], leader: u64) {
             world.directory.shape(node, other, round_trip, bandwidth);
         }
     }
+}
+
+/// Waits until earlier faults no longer affect the choice of a leader, and returns it.
+pub(super) fn settled_leader(world: &mut World, members: &[u64]) -> Result<u64, String> {
+    if !world.step_until(LOSS_ENDS, |world| members.iter().all(|id| !world.observer.node(*id).sees_loss))? {
+        return Err("a link of the healed cluster still counts as lossy".into());
+    }
+    world.step_until(SETTLE, |_| false)?;
+    world.observer.leader().ok_or_else(|| "the healed cluster lost its leader".into())
 }
 
 /// Searches for recent alerts at a fixed rate, with the client's own routing.

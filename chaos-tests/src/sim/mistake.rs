@@ -12,6 +12,8 @@ use super::{World, handover::written_since, process::CLUSTER};
 use crate::validate::Findings;
 
 pub const RULE: &str = "a fork never beats a working quorum";
+/// The members have served for this long. A fork rightly fences one that has just come back.
+const SERVED: Duration = Duration::from_secs(1);
 /// How long the fork runs beside the cluster.
 const DURATION: Duration = Duration::from_secs(5);
 /// The id of a restored node.
@@ -29,6 +31,7 @@ impl Mistake {
 
     /// Makes the mistake on `victim`, and checks the other `members`.
     pub fn check(self, world: &mut World, victim: u64, members: &[u64], findings: &mut Findings) -> Result<(), String> {
+        world.step_until(SERVED, |_| false)?;
         world.timeline.note("operator", format!("{self:?} on node {victim}, by mistake"));
         *world.machines[&victim].mistake.lock() = Some(self);
         world.take_down(victim, 100_000);
