@@ -172,6 +172,9 @@ impl Drop for LocalCluster {
         if thread::panicking() {
             for node in self.nodes() {
                 eprintln!("--- log of node {} ---\n{}", node.id(), node.log_tail(PANIC_LINES));
+                if let Some(panic) = node.first_panic(PANIC_LINES) {
+                    eprintln!("--- first panic of node {} ---\n{panic}", node.id());
+                }
             }
         }
         if self.keep == Keep::Running {

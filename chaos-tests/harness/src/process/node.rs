@@ -355,6 +355,14 @@ impl NodeProcess {
         all[all.len().saturating_sub(lines)..].join("\n")
     }
 
+    /// This many lines of its log from the first panic on, if it had one.
+    pub fn first_panic(&self, lines: usize) -> Option<String> {
+        let log = fs::read(&self.log_path).ok()?;
+        let log = String::from_utf8_lossy(&log);
+        let shown = Vec::from_iter(log.lines().skip_while(|line| !line.contains(" panicked at ")).take(lines));
+        (!shown.is_empty()).then(|| shown.join("\n"))
+    }
+
     /// Its directories: log, state, audit.
     pub fn directories(&self) -> anyhow::Result<[PathBuf; 3]> {
         let storage = self.config()?.storage;

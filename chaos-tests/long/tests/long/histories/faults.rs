@@ -154,8 +154,8 @@ async fn calls_make_sense_while_a_node_installs_a_snapshot() {
 
 /// How far the log of a node reached when it was last heard of, as the leader knows.
 async fn last_index(stage: &Stage, node: u64) -> u64 {
-    let leader = stage.leader().await;
-    let status = stage.cluster.status(leader).await.unwrap();
+    let ask = || async { Ok(stage.cluster.status(stage.leader().await).await.ok()) };
+    let status = wait_until("the leader's status", PATIENCE, ask).await.unwrap();
     status.members.iter().find(|member| member.node_id == node).map_or(0, |member| member.matched_index)
 }
 
