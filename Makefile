@@ -44,7 +44,7 @@ FRESH_SEEDS ?= 30
 
 .PHONY: fuzz bench drill soak upgrade-test check dist package features light-client shellcheck web-lint test-deps
 .PHONY: image kubernetes-test package-test rules-test outsider-check outsider-test python-lint partner-drill
-.PHONY: test-build test-long test-tools test-share build-all doctest model
+.PHONY: test-build test-long test-share build-all build-sim doctest model
 .PHONY: help speed quality quality-names demo test deps build fmt fmt-check clippy without-rocksdb deny sim sim-replay sim-test sim-fresh mutants
 
 help:
@@ -174,7 +174,7 @@ test: test-build
 	@echo
 	@echo "The short tier passed. It leaves these to 'make test-long':"
 	@echo "  - long tests of real clusters: disasters, power loss, rejoins, call histories, the console, guides and drills"
-	@echo "  - the simulations and the mutants"
+	@echo "  - the slow in-process tests that .ci/test lists, the simulations and the mutants"
 	@echo "  - doctests, the examples of the last release, and a service outside the workspace"
 	@echo "  - the tests of the simulator, the drill tool, the harness and the benchmarks"
 	@echo "docs/testing.md lists the checks of a release, which are in neither tier."
@@ -189,10 +189,7 @@ test-long: test-deps build-all
 	@echo "The long tier passed."
 	@$(NAME_NOT_RUN)
 
-# The parts of the long tier that CI runs.
-test-tools: build-all doctest
-	.ci/test tools
-
+# The part of the long tier that TEST_SEED selects.
 test-share: test-deps build-all
 	.ci/test share
 
@@ -232,14 +229,17 @@ quality-names: deps
 # The build of the tests. It has debug assertions, which the mutants need, and runs at 90 % of the speed of a release build.
 SIM = "$(CARGO_TARGET_DIR)/debug/alert-sim"
 
-sim: build
+build-sim: deps
+	$(CARGO) build --workspace --locked --bin alert-sim
+
+sim: build-sim
 	$(SIM) run --first $(FIRST) --seeds $(SEEDS)
 
 # One seed with its timeline: SEED=4711.
-sim-replay: build
+sim-replay: build-sim
 	$(SIM) replay --seed $(SEED)
 
-mutants: build
+mutants: build-sim
 	$(SIM) mutants --seeds $(MUTANT_SEEDS)
 
 model: deps
@@ -247,11 +247,11 @@ model: deps
 		-- --nocapture an_alert_in_force_is_found
 
 # One new seed twice, compared byte by byte.
-sim-test: build
+sim-test: build-sim
 	$(SIM) repeat --seed $(TEST_SEED)
 
 # New seeds.
-sim-fresh: build
+sim-fresh: build-sim
 	$(SIM) run --first $(TEST_SEED) --seeds $(FRESH_SEEDS)
 
 build: deps
