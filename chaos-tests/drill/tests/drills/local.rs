@@ -24,10 +24,11 @@ async fn a_leader_kill_holds_and_the_same_history_with_planted_anomalies_does_no
     assert_eq!(report["repeat"], "alert-chaos run kill.toml");
     workspace.run("check out", HELD, "Verdict: held").await;
     assert_eq!(workspace.report(), report, "a saved drill gives the same report");
+    let recording = Recording::load(&workspace.path("out")).unwrap();
+    assert!(recording.incomplete.is_empty(), "a failover leaves no search incomplete: {:?}", recording.incomplete);
     open_in_a_browser(&workspace).await;
 
     // The newest acknowledged write of an alert that was written more than once, and the value before it.
-    let recording = Recording::load(&workspace.path("out")).unwrap();
     let writes = || recording.history.operations.iter().filter(|operation| operation.is_acknowledged());
     let newest = writes().max_by_key(|write| write.version()).unwrap();
     let version = newest.version().unwrap() - 1;
