@@ -85,7 +85,13 @@ impl Reads {
             }
             Level::Session { revision } => self.wait_revision(revision, deadline).await?,
         }
-        self.newest()
+        // A quorum vouched for these levels when the read began, however long the wait for the state took.
+        let is_confirmed = match level {
+            Level::Linearizable => true,
+            Level::Bounded(bound) => bound <= self.bounds.quorum_lost_after,
+            Level::Local | Level::Session { .. } => false,
+        };
+        self.newest().map(|state| ReadHandle { without_quorum: state.without_quorum && !is_confirmed, ..state })
     }
 
     /// The newest state of this node, at no level.

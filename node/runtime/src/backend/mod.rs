@@ -57,7 +57,7 @@ pub struct ReadHandle {
     /// the view has applied. `None` = never proven. Given at every level, `local` too: a node that cannot prove that its
     /// state is younger than a second serves no partner, since a suspended agreement may be unknown to it.
     pub proven_at: Option<Duration>,
-    /// True when no quorum can be reached at present.
+    /// True when no quorum can be reached at present, and none has confirmed the state for this read.
     pub without_quorum: bool,
 }
 

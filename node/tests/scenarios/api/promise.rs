@@ -461,3 +461,30 @@ async fn a_slow_search_succeeds_only_if_a_fresh_state_confirms_its_candidates() 
         assert_eq!(slow_searches(&cluster, &begun, meanwhile).await, [None; 2], "{ended:?}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_search_whose_level_a_quorum_confirmed_is_complete_despite_a_later_gap_in_the_quorum() {
+    let (cluster, ..) = stage(ApiOptions::default()).await;
+    let (world, api, others) = (&cluster.world, cluster.api(FOLLOWER), [1, 2, LEARNER]);
+    [Lane::Apply, Lane::Read].into_iter().for_each(|lane| world.hold(FOLLOWER, lane));
+    world.write(LEADER, 7, 7).await.unwrap().unwrap();
+    let read = Some(pb::ReadOptions { level: pb::ReadLevel::Linearizable as i32, ..Default::default() });
+    let queries = vec![pb::KeyedQuery { key: "one".into(), query: search(None).query }];
+    let batch = pb::SearchBatchRequest { context: context(), queries, read, ..Default::default() };
+    let searched = async {
+        let answers = answered(api.call(messages(caller(Role::Search, "met"), &[batch])).await);
+        answers.unwrap().next().await.unwrap().unwrap()
+    };
+    let (searched, ()) = tokio::join!(searched, async {
+        sleep(Duration::from_millis(100)).await;
+        others.into_iter().for_each(|other| world.pipes.cut(FOLLOWER, other));
+        world.until("the quorum is lost", |world| world.node(FOLLOWER).pump().without_quorum()).await;
+        world.release(FOLLOWER, Lane::Apply);
+        sleep(Duration::from_millis(100)).await;
+        others.into_iter().for_each(|other| world.pipes.heal(FOLLOWER, other));
+        world.until("it is back", |world| !world.node(FOLLOWER).pump().without_quorum()).await;
+        world.release(FOLLOWER, Lane::Read);
+    });
+    assert_eq!(searched.answers[0].sources[0].candidates.len(), 1);
+    assert!(!searched.answer.unwrap().without_quorum);
+}
