@@ -8,12 +8,10 @@ use std::{error::Error, path::Path, time::Duration};
 use alert_node::{assembly::Blueprint, recovery::survivors::Survivors};
 use alert_storage::{Stopped, Storage, backup, backup::RestoreOptions, data_directory::DirectoryOptions, recover};
 
-use super::{World, handover::written_since, process::CLUSTER};
+use super::{World, handover::written_since, lasting::SETTLE, process::CLUSTER};
 use crate::validate::Findings;
 
 pub const RULE: &str = "a fork never beats a working quorum";
-/// The members have served for this long. A fork rightly fences one that has just come back.
-const SERVED: Duration = Duration::from_secs(1);
 /// How long the fork runs beside the cluster.
 const DURATION: Duration = Duration::from_secs(5);
 /// The id of a restored node.
@@ -31,7 +29,17 @@ impl Mistake {
 
     /// Makes the mistake on `victim`, and checks the other `members`.
     pub fn check(self, world: &mut World, victim: u64, members: &[u64], findings: &mut Findings) -> Result<(), String> {
-        world.step_until(SERVED, |_| false)?;
+        // A fork rightly fences a member that has just come back, and serves while the members do not.
+        let mut ready_since_us = world.time.now_us();
+        let is_settled = |world: &mut World| {
+            if members.iter().any(|id| !world.observer.node(*id).ready) {
+                ready_since_us = world.time.now_us();
+            }
+            Duration::from_micros(world.time.now_us() - ready_since_us) >= SETTLE
+        };
+        if !world.step_until(10 * DURATION, is_settled)? {
+            return Err("the members of the healed cluster do not stay ready".into());
+        }
         world.timeline.note("operator", format!("{self:?} on node {victim}, by mistake"));
         *world.machines[&victim].mistake.lock() = Some(self);
         world.take_down(victim, 100_000);
