@@ -38,7 +38,6 @@ mod tests;
 
 pub use erasure_list::ErasureList;
 pub use error::BackupError;
-#[cfg(feature = "rocksdb")]
 pub use error::derived_id;
 pub use export::{Export, ExportFile, Inspection};
 pub use later::{Choices, Epoch, Later};
