@@ -23,7 +23,10 @@ use openraft::{
     raft::{AppendEntriesRequest, TransferLeaderRequest, VoteRequest},
 };
 use serde::de::DeserializeOwned;
-use tokio::time::{Instant, sleep};
+use tokio::{
+    task::coop::unconstrained,
+    time::{Instant, sleep},
+};
 use tonic::{Request, Response, Status, Streaming};
 
 use super::{
@@ -245,9 +248,11 @@ impl RaftService for RaftRpc {
         let said = self.caller(&request)?;
         let service = self.clone();
         // In order, many at once: each is answered when it is on disk. The first fault ends the stream.
+        // A request must reach consensus in its first poll. One that tokio's cooperative budget deferred would be
+        // overtaken, and the leader would take the next one's conflict for a loss of acknowledged entries.
         let replies = request
             .into_inner()
-            .map(move |frame| service.clone().append_one(said.clone(), frame))
+            .map(move |frame| unconstrained(service.clone().append_one(said.clone(), frame)))
             .buffered(APPEND_WORK_WINDOW)
             .scan(false, |ended, reply| {
                 let item = (!*ended).then(|| {

@@ -427,11 +427,10 @@ async fn messages_between_nodes_may_be_larger_than_tonic_allows_by_default() {
     assert_eq!(refusal(RAFT_MESSAGE_BYTES_MAX + 1024).await, Code::OutOfRange);
 }
 
-#[tokio::test(start_paused = true)]
-async fn only_a_member_speaks_for_callers_and_for_its_own_audit_log() {
-    let world = World::of(1).await;
+/// A connection to node 1 after the hello of node 2, which is no member.
+pub async fn greeted(world: &World) -> (RaftServiceClient<Channel>, AbortHandle) {
     let incarnation = world.storage(1).directory.identity().incarnation.clone();
-    let (mut client, _driver) = stranger(&world, 2).await;
+    let (mut client, driver) = stranger(world, 2).await;
     let hello = pb::RaftHello {
         cluster_id: "test".into(),
         node_id: 2,
@@ -442,6 +441,13 @@ async fn only_a_member_speaks_for_callers_and_for_its_own_audit_log() {
         ..Default::default()
     };
     client.hello(hello).await.unwrap();
+    (client, driver)
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_a_member_speaks_for_callers_and_for_its_own_audit_log() {
+    let world = World::of(1).await;
+    let (mut client, _driver) = greeted(&world).await;
     let refused = client.forward(pb::ForwardRequest::default()).await.unwrap_err();
     assert_eq!((refused.code(), refused.message()), (Code::PermissionDenied, "node 2 is not a member of this cluster"));
     let refused = client.anchor_audit(pb::RaftFrame::default()).await.unwrap_err();

@@ -26,13 +26,17 @@ use alert_raft::{
         clocks::VoterClocks,
         handshake::Hello,
         peers::Peers,
+        wire::{self, AppendReply, AppendRequest, WireEntry, WirePayload},
     },
 };
 use alert_runtime::{
     backend::{AdminBackend, Level, Store},
     seam::{Connector, Io, Lane, PeerTarget, SystemClock},
 };
-use alert_storage::types::Node;
+use alert_storage::{
+    records::{LogIdRecord, VoteRecord},
+    types::Node,
+};
 use bytes::Bytes;
 use futures::{FutureExt, StreamExt, future::BoxFuture};
 use http::Uri;
@@ -45,7 +49,10 @@ use tokio::{
 use tonic::{Request, Response, Status, Streaming, body::Body, server::NamedService};
 use tower::Service;
 
-use super::world::{World, proposal, soon};
+use super::{
+    formation::greeted,
+    world::{World, proposal, soon},
+};
 
 const NO_PROGRESS: Duration = Duration::from_secs(2);
 
@@ -221,6 +228,25 @@ async fn a_leader_has_several_appends_under_way_to_a_follower_whose_disk_answers
     for id in 1..=3 {
         let status = world.admin(id).status().await.unwrap();
         assert_eq!((status.leader_id, status.term), (1, term), "node {id}");
+    }
+}
+
+/// On several threads, consensus replies while the stream's task runs, which then uses up tokio's cooperative budget.
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+async fn a_follower_appends_a_long_burst_in_the_order_of_the_stream() {
+    let mut world = World::new();
+    world.start(1).await;
+    let (client, _driver) = greeted(&world).await;
+    let link = AppendLink::open(client, Default::default(), Duration::from_secs(60)).await.unwrap();
+    let (vote, id) = (VoteRecord { term: 1, node_id: 2, committed: true }, |index| LogIdRecord { term: 1, index });
+    let submit = |index: u64| {
+        let entries = vec![WireEntry { log_id: id(index), payload: WirePayload::Blank }];
+        let previous = index.checked_sub(1).map(id);
+        link.submit(wire::encode(&AppendRequest { vote, previous, entries, leader_commit: None }))
+    };
+    let replies: Vec<_> = (0..1000).map(submit).collect();
+    for (index, reply) in replies.into_iter().enumerate() {
+        assert_eq!(wire::decode(&reply.wait().await.unwrap()), Ok(AppendReply::Success), "entry {index}");
     }
 }
 
