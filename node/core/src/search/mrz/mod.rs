@@ -69,7 +69,8 @@ pub struct Mrz {
     pub secondary: Vec<String>,
     /// The name fills its field to the end: words may be cut short or left out.
     pub names_may_be_cut: bool,
-    /// A letter read for a digit explains the failed check digit of the document number.
+    /// A letter read for a digit explains the failed check digit of the document number. Letters before the first digit
+    /// do not count: they are usually a series, and each would explain one wrong digit in ten by chance.
     pub has_look_alike: bool,
     /// Fields whose check digit failed: "document_number", "birth_date", "expires", "composite"...
     pub failed_checks: Vec<&'static str>,
@@ -86,7 +87,20 @@ impl Mrz {
         let is_aligned = party::lookup(&self.issuing_country).is_some()
             || self.issuing_country == self.nationality
             || self.issuing_country.contains(|character: char| character.is_ascii_digit());
-        has_number && !self.primary.is_empty() && is_aligned && !(failed("birth_date") && failed("expires"))
+        has_number && !self.primary.is_empty() && is_aligned && self.failed_dates() < 2
+    }
+
+    /// The number of dates whose check digit failed.
+    pub fn failed_dates(&self) -> usize {
+        self.failed_checks.iter().filter(|check| matches!(**check, "birth_date" | "expires")).count()
+    }
+
+    /// Orders the readings of one text, best first. Dates, countries and a name come first, because they show whether
+    /// the fields are aligned. If the document number is wrong, one misaligned reading in ten satisfies its check digit.
+    pub fn rank(&self) -> impl Ord + use<> {
+        let unknown = [&self.issuing_country, &self.nationality].into_iter().filter(|it| party::lookup(it).is_none());
+        let misplaced = self.failed_dates() + unknown.count() + usize::from(self.primary.is_empty());
+        (misplaced, !self.is_understood(), self.failed_checks.len())
     }
 }
 
@@ -316,7 +330,8 @@ impl Reader {
             self.failed.push("document_number");
             if let Some(repaired) = repaired(&printed, check) {
                 let digits = |text: &str| text.bytes().filter(u8::is_ascii_digit).count();
-                self.has_look_alike = digits(&repaired) > digits(&printed);
+                let series = |text: &str| text.replace('<', "").find(|character: char| character.is_ascii_digit());
+                self.has_look_alike = digits(&repaired) > digits(&printed) && series(&repaired) == series(&printed);
                 self.notes.push(format!("document_number: '{repaired}' would satisfy its check digit"));
             }
         }

@@ -15,7 +15,7 @@ const LINE_CHARS_MAX: usize = 48;
 const LINE_DIGITS_MIN: usize = 7;
 
 /// Rebuilds an MRZ that was typed with spaces for fillers, with trailing fillers cut, or on one line. The date of birth
-/// shows where its line starts, and the reading with the fewest failed check digits wins.
+/// shows where its line starts, and the reading with the best [`Mrz::rank`] wins.
 pub fn respaced(text: &str, reference_year: u32) -> Option<String> {
     // A space is a filler or a separator.
     let readings = |part: &str| {
@@ -44,7 +44,7 @@ pub fn respaced(text: &str, reference_year: u32) -> Option<String> {
         }
     }
     let read = attempts.into_iter().filter_map(|text| Some((parse(&text, reference_year).ok()?, text)));
-    read.min_by_key(|(zone, _)| (!zone.is_understood(), zone.failed_checks.len())).map(|(_, text)| text)
+    read.min_by_key(|(zone, _)| zone.rank()).map(|(_, text)| text)
 }
 
 /// Reads the zone of a query: as [`parse`] does; with its lines divided anew where they

@@ -224,14 +224,8 @@ fn an_exact_number_of_another_country_is_shown_and_marked() {
     assert_eq!(answer.found[1].explanation.adjustments[0].what, explain::COUNTRY_DIFFERS);
 }
 
-#[test]
-fn an_mrz_is_read_with_spaces_cut_fillers_or_on_one_line() {
-    let card = ["I<GBR5331904261<<<<<<<<<<<<<<<", "8711234F3001019GBR<<<<<<<<<<<0", "PELLOWAY<<IMOGEN<RUTH<<<<<<<<<"];
-    let mut store = Store::new();
-    let wanted = [
-        store.add(1, passport("533190426", "GB")),
-        store.add(2, person("Imogen Ruth Pelloway", Some(date(1987, 11, 23)))),
-    ];
+/// The ways in which people type the lines of an MRZ.
+fn typed_zones(lines: &[impl AsRef<str>]) -> Vec<String> {
     let typings: [fn(&str) -> String; 5] = [
         |line| line.to_owned(),
         |line| line.replace('<', " "),
@@ -241,9 +235,46 @@ fn an_mrz_is_read_with_spaces_cut_fillers_or_on_one_line() {
         },
         |line| line.trim_end_matches('<').to_lowercase(),
     ];
+    let typed = typings.map(|typing| lines.iter().map(|line| typing(line.as_ref())).collect::<Vec<_>>());
+    typed.iter().flat_map(|lines| ["\n", " ", ""].map(|between| lines.join(between))).collect()
+}
+
+#[test]
+fn a_wrong_digit_in_the_number_of_an_mrz_is_reported_however_it_was_typed() {
+    let mut store = Store::new();
+    let holder = store.add(1, person("Bob Zork", Some(date(1974, 8, 12))));
+    let mut faults = Vec::new();
+    for number in ["533190426", "L898902C3", "QB7730415"] {
+        let check = crate::alert::check_digit::icao_9303(number).unwrap();
+        let digits = number.char_indices().filter(|(_, right)| right.is_ascii_digit());
+        let digits = [digits.clone().next(), digits.last()].into_iter().flatten();
+        let errors = digits.flat_map(|(at, right)| ('0'..='9').filter(move |it| *it != right).map(move |it| (at, it)));
+        for ((at, digit), born) in errors.flat_map(|error| ["7408122", "7408132"].map(|born| (error, born))) {
+            let wrong = format!("{}{digit}{}{check}", &number[..at], &number[at + 1..]);
+            let passport = [format!("{:<<44}", "P<GBRZORK<<BOB"), format!("{wrong}GBR{born}F1204159ZE184226B<<<<<10")];
+            let card = [format!("I<GBR{wrong}"), format!("{born}F1204159GBR<<<<<<<<<<<6"), "ZORK<<BOB".into()];
+            for text in [typed_zones(&passport), typed_zones(&card.map(|line| format!("{line:<<30}")))].concat() {
+                let answer = store.search(&officer(), &zone(&text));
+                let is_missed = born == "7408122" && answer.found.iter().all(|found| found.id != holder);
+                if is_missed || !is_incomplete(&answer) {
+                    faults.push((text, is_missed));
+                }
+            }
+        }
+    }
+    assert!(faults.is_empty(), "{} faults, such as {:?}", faults.len(), &faults[..faults.len().min(12)]);
+}
+
+#[test]
+fn an_mrz_is_read_with_spaces_cut_fillers_or_on_one_line() {
+    let card = ["I<GBR5331904261<<<<<<<<<<<<<<<", "8711234F3001019GBR<<<<<<<<<<<0", "PELLOWAY<<IMOGEN<RUTH<<<<<<<<<"];
+    let mut store = Store::new();
+    let wanted = [
+        store.add(1, passport("533190426", "GB")),
+        store.add(2, person("Imogen Ruth Pelloway", Some(date(1987, 11, 23)))),
+    ];
     for lines in [&[LINE_1, LINE_2][..], &[LINE_1, &LINE_2[..28]], &card] {
-        for (typing, between) in typings.iter().flat_map(|typing| ["\n", " ", ""].map(|between| (typing, between))) {
-            let text = lines.iter().map(|line| typing(line)).collect::<Vec<_>>().join(between);
+        for text in typed_zones(lines) {
             let answer = store.search(&officer(), &zone(&text));
             assert_eq!(answer.found.iter().map(|found| found.id).collect::<Vec<_>>(), wanted, "{text}");
             assert_eq!((answer.found[1].score, answer.truncation), (10_000, None), "{text}");

@@ -27,17 +27,16 @@ impl Parser {
         }
         let normaliser = self.parsed.normaliser;
         let plain = normaliser.asked_zone(&query.mrz, reference_year);
-        let damage = |zone: &Mrz| (!zone.is_understood(), zone.failed_checks.len());
         let is_intact = plain.as_ref().is_ok_and(|zone| zone.is_understood() && zone.notes.is_empty());
         let respaced = (!is_intact).then(|| mrz::respaced(&query.mrz, reference_year)).flatten();
         let repaired = respaced.and_then(|text| normaliser.asked_zone(&text, reference_year).ok()).map(|mut zone| {
             zone.notes.push("the MRZ's spaces, fillers or line breaks were corrected".into());
             zone
         });
-        let (best, other) = match (plain, repaired) {
-            (Ok(plain), Some(repaired)) if damage(&repaired) < damage(&plain) => (repaired, Some(plain)),
-            (Ok(plain), repaired) => (plain, repaired),
-            (Err(_), Some(repaired)) => (repaired, None),
+        let (best, other, is_respaced) = match (plain, repaired) {
+            (Ok(plain), Some(repaired)) if repaired.rank() < plain.rank() => (repaired, Some(plain), true),
+            (Ok(plain), repaired) => (plain, repaired, false),
+            (Err(_), Some(repaired)) => (repaired, None, true),
             (Err(error), None) => return self.refuse(PATH, "UNREADABLE", error.to_string()),
         };
         let mut notes = best.notes.clone();
@@ -48,7 +47,9 @@ impl Parser {
         best.notes.iter().for_each(|note| self.warn(PATH, "DAMAGED", note.clone()));
         self.country(&format!("{PATH}.issuing_country"), &best.issuing_country);
         self.country(&format!("{PATH}.nationality"), &best.nationality);
-        if !best.is_understood() || typed::has_wildcard(&query.mrz) {
+        // Only the dates confirm where the fields of a respaced reading start.
+        let is_unconfirmed = is_respaced && best.failed_dates() > 0;
+        if !best.is_understood() || is_unconfirmed || typed::has_wildcard(&query.mrz) {
             self.parsed.gaps.push(Gap::always("check the MRZ, or search by its name and its document number"));
         }
         let (is_repaired, before) = (other.is_some() || !best.notes.is_empty(), self.parsed.persons.len());
