@@ -156,6 +156,13 @@ pub async fn run(app: &App, Caller { verb, dry_run }: Caller) -> Result<Exit, Fa
         "changed"
     };
     let done = pb::CallerChange { answer: done.answer, version: done.version, ..preview };
+    if done.is_still_admitted {
+        app.output.message(&done, |_| format!("the added entry of '{name}' is removed"))?;
+        say(format_args!(
+            "'{name}' is STILL ADMITTED by the nodes' files. Remove it there and install them, or revoke its certificate."
+        ));
+        return Ok(Exit::Partial);
+    }
     app.output.message(&done, |_| format!("the caller '{name}' is {verb}"))?;
     next.into_iter().for_each(say);
     Ok(exit)
@@ -176,7 +183,8 @@ fn describe(change: &pb::CallerChange) -> String {
     let line = |what, it: &pb::AddedCaller| {
         format!("{what} {}: certificates from the CA '{}' with {}", identity(it), it.ca, conditions(it))
     };
-    let before = change.before.iter().map(|it| line("No longer admitted as", it));
+    let lost = if change.is_still_admitted { "STILL ADMITTED by the nodes' files as" } else { "No longer admitted as" };
+    let before = change.before.iter().map(|it| line(lost, it));
     let after = change.after.iter().map(|it| line("Admitted as", it));
     Vec::from_iter(before.chain(after).chain(change.warnings.iter().map(|it| format!("warning: {it}")))).join("\n")
 }

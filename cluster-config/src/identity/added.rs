@@ -176,7 +176,7 @@ impl Anchors {
 
     /// True if the files give a role to every certificate that meets the conditions of `caller`.
     pub fn shadows(&self, caller: &AddedCaller) -> bool {
-        let Some(own) = self.list().iter().find(|it| it.name() == caller.ca) else { return false };
+        let Some(own) = self.list().iter().find(|it| caller.has_ca(it)) else { return false };
         let mut rules = self.list().iter().filter(|it| !it.keys.is_disjoint(&own.keys)).flat_map(|it| &it.rules);
         rules.any(|rule| {
             rule.role.is_some()

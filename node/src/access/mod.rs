@@ -191,6 +191,10 @@ impl AccessBackend for Access {
             .collect()
     }
 
+    fn is_shadowed(&self, caller: &pb::AddedCaller) -> bool {
+        self.bounds().is_ok_and(|it| it.anchors.shadows(&callers::rule(caller)))
+    }
+
     fn out_of_bounds(&self, caller: &pb::AddedCaller) -> Option<String> {
         self.bounds().and_then(|it| it.cas_for(caller)).err()
     }

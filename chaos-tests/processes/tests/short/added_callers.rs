@@ -6,6 +6,7 @@ use alert_client::{AlertClient, ClientConfig, codes, pb};
 use alert_cluster_config::{
     Config,
     dev_ca::{DevCa, Holder},
+    identity::IdentityRule,
 };
 use alert_harness::process::{LocalCluster, find, wait_until};
 use serde_json::json;
@@ -125,8 +126,12 @@ async fn the_files_bound_added_callers_and_keep_their_operator() {
 
     // The callers of a CA outlast a new name of its file.
     let gate = cluster.add_caller("gate", "search", "met").await.unwrap();
+    let installed = cluster.add_caller("installed", "search", "met").await.unwrap();
     node.configure(|config| {
         let entry = &mut config.tls.client_cas[0];
+        let rules = entry.identities.as_mut().unwrap();
+        let like = rules.iter().find(|it| it.role.as_deref() == Some("search")).unwrap().clone();
+        rules.push(IdentityRule { subject: vec!["CN=installed.dev".into()], system: Some("installed".into()), ..like });
         fs::copy(&entry.path, desk.path("renamed.pem")).unwrap();
         entry.path = desk.path("renamed.pem");
     })
@@ -134,6 +139,13 @@ async fn the_files_bound_added_callers_and_keep_their_operator() {
     node.restart().unwrap();
     node.wait_ready().await.unwrap();
     search(&at(&cluster, &gate, 1)).await.unwrap();
+
+    // The removal of a caller that is now in the files too claims no lock-out.
+    assert!(!operate(&desk, "caller remove installed --dry-run").data.contains("No longer admitted"));
+    let removed = desk.run("operator", &words("caller remove installed --yes"));
+    assert!(removed.code == 5 && removed.talk.contains("'installed' is STILL ADMITTED"), "{removed:?}");
+    search(&at(&cluster, &installed, 1)).await.unwrap();
+    operate(&desk, "caller remove gate --dry-run").shows(&["No longer admitted"]);
 
     // A node whose options no longer allow the role refuses the caller, and says so.
     at(&cluster, &config, 1).admin().status().await.unwrap();

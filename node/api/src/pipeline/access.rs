@@ -35,6 +35,9 @@ pub trait AccessBackend: Send + Sync {
         given: &Circumstances<'_>,
     ) -> Vec<String>;
 
+    /// True if this node's files admit the certificates of this caller, so that its entry has no effect.
+    fn is_shadowed(&self, caller: &pb::AddedCaller) -> bool;
+
     /// Why this node admits nobody as this caller.
     fn out_of_bounds(&self, caller: &pb::AddedCaller) -> Option<String>;
 

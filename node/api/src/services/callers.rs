@@ -74,11 +74,13 @@ impl Api {
             cluster_id,
             now_ms: here.now_ms,
         };
-        let after = self.access_backend()?.check_caller(edit, &given);
+        let backend = self.access_backend()?;
+        let after = backend.check_caller(edit, &given);
         let after = after.map_err(|why| ApiError::field("edit.caller", "INVALID", why))?;
         let (before, version) = (callers.get(name).cloned(), read_version(view)?);
-        let change = pb::CallerChange { before, after, version, ..Default::default() };
-        let warnings = self.access_backend()?.side_effects(&change, read_officer_policy(view)?.as_ref(), &given);
+        let is_still_admitted = edit.remove && before.as_ref().is_some_and(|it| backend.is_shadowed(it));
+        let change = pb::CallerChange { before, after, version, is_still_admitted, ..Default::default() };
+        let warnings = backend.side_effects(&change, read_officer_policy(view)?.as_ref(), &given);
         Ok(pb::CallerChange { warnings, ..change })
     }
 
