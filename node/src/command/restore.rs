@@ -115,6 +115,9 @@ impl Restore {
         if let Some(Err(TryLockError::WouldBlock)) = audit_lock.map(File::try_lock) {
             problems.0.push(format!("another process is using {}: stop it first", storage.audit_directory.display()));
         }
+        if !self.choices.reopen.is_empty() && self.encrypted.until.is_none() && self.encrypted.backup.is_none() {
+            problems.0.push("--reopen skips only commands after a chosen point: pass --until or --backup".into());
+        }
         let members = if self.encrypted.identity.is_empty() {
             problems.note(self.local_members(config))
         } else {

@@ -154,9 +154,9 @@ async fn download(
         return Err(Error::Corrupt(format!("a newer erasure list cannot be read ({problem}): {MAY_COME_BACK}")));
     }
     from.store.extract(&from.index, &from.identities, &staged.backup, |_| true).await.map_err(|error| match error {
-        Error::Corrupt(problem) => {
-            Error::Corrupt(format!("{problem}; restore an older backup with '--backup ID --until end'"))
-        }
+        Error::Corrupt(problem) => Error::Corrupt(format!(
+            "{problem}; restore an older backup of the same epoch with '--backup ID --until end'"
+        )),
         other => other,
     })?;
     remove(&cache).map(|()| staged)

@@ -114,6 +114,7 @@ async fn a_restore_across_a_key_rotation_reopens_only_what_is_named_and_outlasts
     node.wipe().unwrap();
     fs::write(&file, &both).unwrap();
     assert_refused(site.restore(&node, &["--until", &before, "--reopen", "typo"]), "names no later change");
+    assert_refused(site.restore(&node, &["--reopen", "cancellations"]), "pass --until or --backup");
     let restored = site.restore(&node, &["--until", &before, "--reopen", &ids[1]]);
     assert!(
         !restored.shows(&["agreements agreement-fr", "revocations abc123", "1 x create"]).data.contains("incomplete")
