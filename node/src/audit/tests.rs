@@ -275,6 +275,7 @@ async fn the_attempts_of_one_question_are_one_record() {
     let attempts: Vec<_> = found[0].attempts.iter().map(|one| (one.sequence, one.attempt)).collect();
     assert_eq!(attempts, [(1, 1), (3, 2)]);
     assert_eq!((found[0].outcome.as_str(), found[0].disclosed.len()), ("Ok", 1), "what the caller learned in the end");
+    assert_eq!(found[0].receipt, receipt.0, "the receipt that the caller holds");
     // A page does not tear a question apart, and the next one does not tell it again.
     let first = log.find(everything(), 0, u64::MAX, 0, 1).await.unwrap().records;
     assert_eq!((first.len(), first[0].attempts.len()), (1, 2));

@@ -75,8 +75,10 @@ fn merge(mut records: Vec<pb::AuditRecord>) -> Option<pb::AuditRecord> {
     attempts.sort_by_key(order);
     let whole = records.iter_mut().find(|record| record.asked_hash.is_empty());
     let whole = whole.map(|record| std::mem::take(&mut record.asked));
-    let mut record =
-        records.into_iter().min_by_key(|record| (committed::rank(record), record.node.clone(), record.sequence))?;
+    records.sort_by_key(|record| (committed::rank(record), record.node.clone(), record.sequence));
+    // The receipt of a failed attempt would contradict the outcome.
+    let receipt = records.iter().find(|record| record.outcome == "Ok").or(records.first())?.receipt.clone();
+    let mut record = pb::AuditRecord { receipt, ..records.swap_remove(0) };
     // What the caller learned is what any of them gave.
     let mut seen = HashSet::new();
     let disclosed = attempts.iter().flat_map(|attempt| &attempt.disclosed);
