@@ -34,9 +34,10 @@ impl ChangesSeen {
     pub fn leader(&self, health: &Health, id: NodeId, term: u64, is_own: bool) {
         let before = self.term.lock().replace(term);
         if before != Some(term) {
-            let timed_out =
-                (is_own && before.is_some()).then(|| "it had heard no leader for an election timeout".into());
-            let cause = self.leader_cause.lock().take().map(|(_, cause)| cause).or(timed_out).unwrap_or_default();
+            let timed_out = is_own.then(|| "it had heard no leader for an election timeout".into());
+            let cause = self.leader_cause.lock().take().map(|(_, cause)| cause).or(timed_out);
+            // A node that has just started suspects a leader to which it has not connected yet.
+            let cause = cause.filter(|_| before.is_some()).unwrap_or_default();
             health.record(NodeEventKind::Leader, &format!("node {id} is the leader in term {term}"), &cause);
         }
     }
@@ -67,4 +68,21 @@ fn differences(before: &Membership, after: &Membership) -> Vec<(NodeId, String)>
         changes.push((id, change));
     }
     changes
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_change_of_leader_that_the_node_has_seen_has_a_cause() {
+        let (seen, health) = (ChangesSeen::default(), Health::default());
+        for (leader, term) in [(3, 3), (2, 4)] {
+            seen.explain_next_leader("node 3 became unreachable".into());
+            seen.leader(&health, leader, term, false);
+        }
+        let asked = alert_core::pb::ObservationRequest { events_max: 10, ..Default::default() };
+        let causes = Vec::from_iter(health.observation(0, &asked).events.into_iter().map(|it| it.cause));
+        assert_eq!(causes, ["", "node 3 became unreachable"]);
+    }
 }

@@ -73,7 +73,11 @@ impl RaftNode {
         };
         let dropped = |nodes| format!("they do not reach {nodes}, so this node should not lead; check the path's MTU");
         health.set(Condition::LargeMessagesDropped, listed(peers.blocked()).map(dropped));
-        let lost = |nodes| format!("many pings to {nodes} are late, so this node should not lead; check that link");
+        let lost = |nodes| {
+            format!(
+                "many pings to {nodes} are late, so this node should not lead; check that link, and the load at both ends"
+            )
+        };
         health.set(Condition::PacketsLost, listed(self.links().lossy).map(lost));
 
         let link = |id| match self.0.delivery.starves(id) {
@@ -84,8 +88,10 @@ impl RaftNode {
             },
         };
         health.report_members(Condition::MemberUnreachable, self.other_members().into_iter().map(link).collect());
-        let skew =
-            |(id, ms): (u64, i64)| (id, ms.unsigned_abs() >= SKEW_MAX_MS, format!("{ms} ms ahead of this node's"));
+        let skew = |(id, ms): (u64, i64)| {
+            let how = if ms < 0 { "behind this node's, or its messages are that late" } else { "ahead of this node's" };
+            (id, ms.unsigned_abs() >= SKEW_MAX_MS, format!("{} ms {how}", ms.unsigned_abs()))
+        };
         health.report_members(Condition::ClockSkew, self.0.clocks.skews_ms().into_iter().map(skew).collect());
     }
 
