@@ -22,6 +22,7 @@ mod requests;
 
 use std::{
     collections::BTreeSet,
+    ffi::OsString,
     fs,
     path::{Path, PathBuf},
 };
@@ -87,12 +88,25 @@ pub fn generate_and_sign(description: &Path, out: &Path, ca_keys: &[PathBuf]) ->
     let written = write_all(&plan, out, &staging, &mut issued).map_err(explain).and_then(|next| {
         // The record comes first, so that an interruption leaves no usable certificate out of it.
         move_into(&staging.join(issued::DIRECTORY), &out.join(issued::DIRECTORY))?;
+        let dropped = dropped_nodes(&out.join("nodes"), &staging.join("nodes"));
         // A removed node must not stay ready to install. Elsewhere, users add files, such as a caller's own key.
         remove(&out.join("nodes"))?;
         move_into(&staging, out)?;
-        Ok(issued.reminders() + &next + &apply)
+        Ok(issued.reminders() + &dropped + &next + &apply)
     });
     remove(&staging).and(written)
+}
+
+/// A line for each node that has a directory in `before`, and none in `after`.
+fn dropped_nodes(before: &Path, after: &Path) -> String {
+    let names = before.read_dir().into_iter().flatten().flatten().map(|it| it.file_name());
+    let line = |name: OsString| {
+        format!(
+            "The new files shut out {}. If it still runs, install them only after it has left the cluster.\n",
+            name.display()
+        )
+    };
+    BTreeSet::from_iter(names.filter(|it| !after.join(it).exists())).into_iter().map(line).collect()
 }
 
 /// Only a new directory gets a token key, because that key also signs the backups.

@@ -160,7 +160,7 @@ fn only_fitting_certificates_give_files_and_no_key_is_replaced() {
     };
     assert_eq!(["gate", "other"].map(admits), [true, false]);
     fs::write(workspace.path("out/callers/france/client.key"), "its own").unwrap();
-    workspace.generate("{ id = 4", "#").unwrap();
+    assert!(workspace.generate("{ id = 4", "#").unwrap().contains("shut out node4"));
     assert_eq!(workspace.read("out/callers/france/client.key"), "its own");
     assert!(!workspace.read("out/callers/france/client.toml").contains("alerts4"));
     assert!(
