@@ -52,7 +52,7 @@ help:
 	@echo "make demo KEEP=1   the same, and leave the cluster running"
 	@echo "make drill         kill the leader of a local cluster under load, and write a report (SCENARIO=)"
 	@echo "make partner-drill run the Python example through HAProxy, with a leader kill and a rolling restart"
-	@echo "make soak          mix all faults for $(SOAK_S) s, and plot memory, threads and disk (SOAK_S=, FAULTS=)"
+	@echo "make soak          mix many faults for $(SOAK_S) s, and plot memory, threads and disk (SOAK_S=, FAULTS=)"
 	@echo "make year          run 400 days on stepped clocks and small audit disks, lose disks, and check the audit answers"
 	@echo "make check         formatting, clippy and the product's in-process tests; P=alert-api selects one crate"
 	@echo "make test          the short tier: the product's in-process tests, and short tests of real clusters"

@@ -24,6 +24,9 @@ pub struct Apply {
     dry_run: bool,
 }
 
+const NOT_COMPARED: &str =
+    "Not compared: CAs, CRLs, deny lists, added_callers, the officer policy, paths, storage and backups.";
+
 /// The difference in callers.
 #[derive(Default)]
 struct Callers {
@@ -71,6 +74,7 @@ pub async fn run(app: &App, Apply { description, dry_run }: Apply) -> Result<Exi
         Some(_) => "applied; 'alertctl status' shows what the leader still has to change".into(),
     })?;
     list("These need the nodes' files; generate and install them", &needs_install).into_iter().for_each(say);
+    say(NOT_COMPARED);
     Ok(if needs_install.is_empty() && (changes.is_empty() || !dry_run) { exit } else { Exit::Partial })
 }
 

@@ -45,7 +45,7 @@ enum Verb {
         /// The learner's name or id.
         member: String,
     },
-    /// Make a voter a read replica. It keeps its data, and only `promote` gives it a vote again.
+    /// Make a voter a read replica. It keeps its data, and votes again after `promote`, or an `apply` that describes it as a voter.
     Demote {
         /// The voter's name or id.
         member: String,

@@ -23,7 +23,7 @@ pub struct Decisions {
 pub enum Verb {
     /// Close a review, and leave the alert as it is. To change the alert, use `certify` or `lift` instead.
     Close {
-        /// The foreign alert's id.
+        /// The alert's id.
         id: String,
         /// Fail unless the alert has this version; default: any.
         #[arg(long)]

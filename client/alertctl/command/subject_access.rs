@@ -34,10 +34,11 @@ use crate::{
     output::{facts, say},
 };
 
-const NOT_SEARCHED: [&str; 5] = [
+const NOT_SEARCHED: [&str; 6] = [
     "erased alerts, and ended alerts whose history has been purged",
     "alerts that are held only by a partner's live source",
     "mentions in free text, attachments and hit reports, except a traveller's document number",
+    "the findings of a port's second check",
     "earlier versions with the same identities and objects as a later one",
     "searches that found no alert, under another spelling or date of birth, or by one forename",
 ];

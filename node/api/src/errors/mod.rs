@@ -200,8 +200,8 @@ codes! {
         "The cluster's state does not allow this administrative action.",
         "Read the message and check the cluster status.";
     Unimplemented = "UNIMPLEMENTED", Unimplemented, final_, never,
-        "The leader's release does not support this call.",
-        "Avoid the call until the leader is upgraded.";
+        "The leader's release, or the cluster's feature version, does not support this call.",
+        "Avoid the call until the upgrade is finalised.";
     Internal = "INTERNAL", Internal, final_, never,
         "The node had an internal error.",
         "Report it with the search id. The node's log has the details.";

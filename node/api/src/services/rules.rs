@@ -47,7 +47,10 @@ impl Judge for pb::PutRulesRequest {
             && let Err(unknown) = api.store().normalisers().require(profile.normaliser_version)
         {
             let path = "rules.search_profile.normaliser_version";
-            return Err(ApiError::field(path, "OUT_OF_RANGE", unknown.to_string()));
+            let (wanted, known) = (unknown.wanted, unknown.known);
+            let message =
+                format!("this release has no normaliser {wanted} (it has {known:?}); upgrade every node first");
+            return Err(ApiError::field(path, "OUT_OF_RANGE", message));
         }
         let warnings = ApiError::unless_valid(ErrorCode::RecordInvalid, "rules", validate_rules(rules, &here.rules))?;
         Ok((Command::PutRules { rules: rules.encode_to_vec(), expected_version: self.expected_version }, warnings))

@@ -55,9 +55,11 @@ fn faults(hit: &pb::Hit, mut check: Checker<'_>) -> Vec<pb::Fault> {
     walk.long_text("reason_not_possible", &hit.reason_not_possible, reason);
     match &hit.report {
         Some(report) => walk.within("report", |walk| self::report(walk, report)),
-        None if needs(attributes::NEEDS_REPORT) => {
-            walk.fault_at("report", fault::REQUIRED, "this outcome needs a report")
-        }
+        None if needs(attributes::NEEDS_REPORT) => walk.fault_at(
+            "report",
+            fault::REQUIRED,
+            "this outcome needs a report, such as the place and time of the hit",
+        ),
         None => {}
     }
     check.finish()
