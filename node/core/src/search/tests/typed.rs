@@ -246,8 +246,8 @@ fn a_wrong_digit_in_the_number_of_an_mrz_is_reported_however_it_was_typed() {
     let mut faults = Vec::new();
     for number in ["533190426", "L898902C3", "QB7730415"] {
         let check = crate::alert::check_digit::icao_9303(number).unwrap();
-        let digits = number.char_indices().filter(|(_, right)| right.is_ascii_digit());
-        let digits = [digits.clone().next(), digits.last()].into_iter().flatten();
+        let mut digits = number.char_indices().filter(|(_, right)| right.is_ascii_digit());
+        let digits = [digits.clone().next(), digits.next_back()].into_iter().flatten();
         let errors = digits.flat_map(|(at, right)| ('0'..='9').filter(move |it| *it != right).map(move |it| (at, it)));
         for ((at, digit), born) in errors.flat_map(|error| ["7408122", "7408132"].map(|born| (error, born))) {
             let wrong = format!("{}{digit}{}{check}", &number[..at], &number[at + 1..]);
