@@ -12,7 +12,7 @@ use std::{
 use alert_core::pb::{self, peer_link_service_client::PeerLinkServiceClient};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
-use tokio::time::{Instant, sleep, timeout_at};
+use tokio::time::{Instant, sleep_until, timeout_at};
 use tonic::Streaming;
 
 use super::{channel::Channel, held::Held, loss::Loss, wire};
@@ -134,7 +134,9 @@ pub(super) async fn ping<'a>(
             now.measured.round_trip = median(&samples);
             now
         });
-        sleep(pause.unwrap_or(interval)).await;
+        let due = Instant::now() + pause.unwrap_or(interval);
+        sleep_until(due).await;
+        loss.inspect(|it| it.lock().note_timer(due.elapsed()));
     }
 }
 

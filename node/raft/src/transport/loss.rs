@@ -1,6 +1,7 @@
 //! Detects a link that loses many packets. TCP hides a loss, so it shows only as a ping that waits for a retransmission.
 //!
 //! Round trips on such a link jump up and down. On a distant or full link they are slow for a while, which is no loss.
+//! They also jump if the node is short of CPU, which shows in its own timers.
 
 use std::{collections::VecDeque, time::Duration};
 
@@ -22,6 +23,10 @@ const LOSSY_UNTIL: Duration = Duration::from_millis(1000);
 const WHOLE_AFTER: Duration = Duration::from_secs(30);
 /// Between two pings while a link is in doubt, so that a verdict takes seconds.
 const DOUBT_INTERVAL: Duration = Duration::from_millis(50);
+/// A timer of an idle node is late by less than this.
+const TIMER_SLACK: Duration = Duration::from_millis(10);
+/// A ping waits for the CPU about this often, at both ends together. A timer waits once.
+const WAKE_UPS_PER_PING: u32 = 8;
 
 #[derive(Default)]
 pub(super) struct Loss {
@@ -30,9 +35,17 @@ pub(super) struct Loss {
     /// When the oldest ping without an answer was sent. A long stall ends its connection, and the wait goes on.
     waiting_since: Option<Instant>,
     lossy_until: Option<Instant>,
+    /// When each pause between two pings ended, and how late.
+    late_timers: VecDeque<(Instant, Duration)>,
 }
 
 impl Loss {
+    /// The pause before the next ping has ended this much too late.
+    pub fn note_timer(&mut self, lateness: Duration) {
+        self.late_timers.retain(|(at, _)| at.elapsed() < WINDOW);
+        self.late_timers.push_back((Instant::now(), lateness.saturating_sub(TIMER_SLACK)));
+    }
+
     pub fn note_ping(&mut self) {
         self.waiting_since.get_or_insert_with(Instant::now);
     }
@@ -47,11 +60,13 @@ impl Loss {
         let recent = self.pings.iter().filter(|(at, _)| now - *at < WINDOW / 2).map(|(_, time)| *time);
         let late = recent.filter(|it| *it > late_from);
         let (waited, longest): (Duration, _) = (late.clone().sum(), late.max()?);
+        let cpu_wait = self.late_timers.iter().map(|(_, lateness)| *lateness).sum::<Duration>();
+        let waited = waited.saturating_sub(cpu_wait * WAKE_UPS_PER_PING);
         let steps = times[times.len().saturating_sub(JAGGED_PINGS)..].windows(2);
         let rises = Vec::from_iter(steps.filter(|it| it[0].abs_diff(it[1]) > JUMP).map(|it| it[0] < it[1]));
         if rises.windows(2).filter(|it| it[0] != it[1]).count() >= 2
             && waited >= if self.is_lossy() { LOSSY_UNTIL } else { LOSSY_FROM }
-            && waited - longest >= BESIDES_LONGEST
+            && waited.saturating_sub(longest) >= BESIDES_LONGEST
         {
             self.lossy_until = Some(now + WHOLE_AFTER);
         }
@@ -101,6 +116,18 @@ mod tests {
         assert!(loss.is_lossy());
         ping(&mut loss, &[20], 20).await;
         assert!(!loss.is_lossy());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn late_pings_are_no_loss_while_the_nodes_own_timers_are_late() {
+        for (lateness_ms, is_lossy) in [(2, true), (100, false)] {
+            let mut loss = Loss::default();
+            for round_trip_ms in [20, 240, 20, 680, 20].repeat(10) {
+                loss.note_timer(Duration::from_millis(lateness_ms));
+                ping(&mut loss, &[round_trip_ms], 0).await;
+            }
+            assert_eq!(loss.is_lossy(), is_lossy, "timers that are {lateness_ms} ms late");
+        }
     }
 
     #[tokio::test(start_paused = true)]
