@@ -188,13 +188,15 @@ impl Placement {
         };
         let Some(links) = links_of(voter) else { return self.unreached(node.id()) };
         // A snapshot may fill its link, and each new leader starts it again. So only the leader under which a member fell
-        // behind hands over. A leader of release 0.5.0 knows no loss, and would hand back.
-        let counts_loss = |ends: [NodeId; 2]| {
-            !ends.into_iter().any(|id| node.is_sending_first_snapshot(id))
-                && node.newest().is_ok_and(|it| read_command_level(&*it.view).is_ok_and(|level| level > FLOOR_LEVEL))
+        // behind hands over for loss or stalls.
+        let is_excused = |ends: [NodeId; 2]| ends.into_iter().any(|id| node.is_sending_first_snapshot(id));
+        // A leader of release 0.5.0 knows no loss, and would hand back.
+        let counts_loss =
+            || node.newest().is_ok_and(|it| read_command_level(&*it.view).is_ok_and(|level| level > FLOOR_LEVEL));
+        let fails = |links: &Links, from, to| {
+            let is_poor = links.starved.contains(&to) || links.lossy.contains(&to) && counts_loss();
+            links.disconnected.contains(&to) || is_poor && !is_excused([from, to])
         };
-        let fails =
-            |links: &Links, from, to| links.is_broken(to) || links.lossy.contains(&to) && counts_loss([from, to]);
         let is_broken =
             |id: &NodeId| fails(&links, voter, *id) || links_of(*id).is_some_and(|it| fails(&it, *id, voter));
         membership.nodes().map(|(id, _)| *id).filter(|id| *id != voter).filter(is_broken).collect()

@@ -49,12 +49,6 @@ pub struct Links {
     pub lossy: BTreeSet<u64>,
 }
 
-impl Links {
-    pub fn is_broken(&self, id: u64) -> bool {
-        self.disconnected.contains(&id) || self.starved.contains(&id)
-    }
-}
-
 /// A peer's latest answer to a ping.
 pub(super) struct Heard {
     pub at: Instant,

@@ -2,7 +2,10 @@
 
 use std::time::Duration;
 
-use alert_core::state::command::{Command, Proposal};
+use alert_core::{
+    pb::ObservationRequest,
+    state::command::{Command, Proposal},
+};
 use alert_runtime::{
     backend::{AdminBackend, Level, Store},
     health::Condition,
@@ -59,7 +62,10 @@ async fn assert_steady(world: &World, seconds: u32) {
         assert!(write_large(world, 3000, 1).await);
         sleep(5 * SECOND).await;
     }
-    assert_eq!(term(world), before, "leadership flaps");
+    let asked = ObservationRequest { events_max: 20, ..Default::default() };
+    let events = world.running().into_iter().flat_map(|id| world.admin(id).observe(&asked).unwrap().events);
+    let causes = events.map(|it| format!("{}: {}", it.summary, it.cause));
+    assert_eq!(term(world), before, "leadership flaps: {:#?}", Vec::from_iter(causes));
 }
 
 #[tokio::test(start_paused = true)]
@@ -219,8 +225,17 @@ async fn leadership_leaves_a_lossy_link_during_a_snapshot_but_only_once() {
     world.pipes.lose_packets(1, 2, 15, 1);
     world.until("node 3 leads", |world| world.node(3).view().leads()).await;
     world.pipes.lose_packets(1, 2, 0, 1);
-    world.pipes.lose_packets(3, 2, 15, 2);
-    assert_steady(&world, 45).await;
+    // Round trips jump as on a full link. Real loss would break connections at times, which is a reason to move.
+    let jitter = async {
+        for round_trip in [SECOND / 100, SECOND * 7 / 10].into_iter().cycle() {
+            world.pipes.shape(3, 2, round_trip, Some(100_000));
+            sleep(round_trip + SECOND / 3).await;
+        }
+    };
+    tokio::select! {
+        () = assert_steady(&world, 45) => {}
+        () = jitter => unreachable!("it never ends"),
+    }
     assert!(world.node(3).is_sending_first_snapshot(2) && world.node(3).links().lossy.contains(&2));
     assert!(world.node(1).links().lossy.is_empty());
 }
