@@ -213,13 +213,16 @@ async fn leadership_leaves_a_lossy_link_in_time_whichever_packets_are_lost() {
 async fn leadership_leaves_a_lossy_link_during_a_snapshot_but_only_once() {
     let mut world = cluster(3).await;
     world.kill(2).await;
-    super::persons::load(&world, 1, 0..2000).await;
+    super::persons::load(&world, 1, 0..5000).await;
     sleep(SECOND).await;
     for id in [1, 3] {
         let built = world.admin(id).trigger_snapshot(soon(10)).await.unwrap();
         world.cut_log(id, built.snapshot_index).await;
     }
-    [1, 3].into_iter().for_each(|id| world.pipes.shape(id, 2, SECOND / 100, Some(100_000)));
+    world.pipes.shape(1, 2, SECOND / 100, Some(100_000));
+    // On a thinner link, queues would hide the jumps below, or add enough to them to time out a keep-alive.
+    let rate = Some(300_000);
+    world.pipes.shape(3, 2, SECOND / 100, rate);
     world.start(2).await;
     sleep(5 * SECOND).await;
     world.pipes.lose_packets(1, 2, 15, 1);
@@ -227,15 +230,18 @@ async fn leadership_leaves_a_lossy_link_during_a_snapshot_but_only_once() {
     world.pipes.lose_packets(1, 2, 0, 1);
     // Round trips jump as on a full link. Real loss would break connections at times, which is a reason to move.
     let jitter = async {
-        for round_trip in [SECOND / 100, SECOND * 7 / 10].into_iter().cycle() {
-            world.pipes.shape(3, 2, round_trip, Some(100_000));
-            sleep(round_trip + SECOND / 3).await;
+        // The fast phase must outlast the slow packets in flight, which nothing overtakes.
+        let phases = [(SECOND / 100, SECOND * 3 / 4), (SECOND * 7 / 10, SECOND * 3 / 2)];
+        for (round_trip, lasts) in phases.into_iter().cycle() {
+            world.pipes.shape(3, 2, round_trip, rate);
+            sleep(lasts).await;
         }
     };
     tokio::select! {
         () = assert_steady(&world, 45) => {}
         () = jitter => unreachable!("it never ends"),
     }
-    assert!(world.node(3).is_sending_first_snapshot(2) && world.node(3).links().lossy.contains(&2));
+    assert!(world.node(3).is_sending_first_snapshot(2));
+    assert!(world.node(3).links().lossy.contains(&2));
     assert!(world.node(1).links().lossy.is_empty());
 }
